@@ -223,7 +223,7 @@ class AmqpBacklogIT extends AmqpCluster {
         }
     }
 
-    /** Whether a waiting consumer gets a message in time depends on the machine; SweepTest has that case. */
+    /** Whether a waiting consumer gets a message in time depends on the machine; BacklogSweepTest has that case. */
     @Test
     void shouldKeepNoMessageWithATimeToLiveOfZero() throws Exception {
         Channel channel = confirming(1);

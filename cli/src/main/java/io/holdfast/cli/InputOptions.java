@@ -2,7 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.input.CsvInput;
 import io.holdfast.cli.input.CsvOptions;
-import io.holdfast.cli.input.Destination;
+import io.holdfast.cli.input.InputDestination;
 import io.holdfast.cli.input.JsonInput;
 import io.holdfast.cli.input.LineForm;
 import io.holdfast.cli.input.RawInput;
@@ -101,7 +101,8 @@ final class InputOptions {
     }
 
     /** @param source the name of the input, for messages */
-    RecordInput records(InputStream in, String source, Destination to, Consumer<String> warnings) throws IOException {
+    RecordInput records(InputStream in, String source, InputDestination to, Consumer<String> warnings)
+            throws IOException {
         return switch (input) {
             case raw -> new RawInput(in, source, new LineForm(key, separator, idSeparator, delete), to, warnings);
             case json -> new JsonInput(in, source, to, ZoneId.systemDefault(), warnings);

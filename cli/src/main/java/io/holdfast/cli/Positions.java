@@ -1,7 +1,7 @@
 package io.holdfast.cli;
 
 import io.holdfast.client.Position;
-import io.holdfast.node.config.Starts;
+import io.holdfast.node.config.StartPositions;
 import io.holdfast.v1.Start;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -10,7 +10,7 @@ import picocli.CommandLine.ITypeConverter;
 
 /** Reads positions: earliest, latest, @OFFSET, 1h (ago), 2026-01-31T12:00:00Z. */
 public final class Positions implements ITypeConverter<Position> {
-    public static final String FORMS = Starts.FORMS;
+    public static final String FORMS = StartPositions.FORMS;
 
     /** The position in the form that {@link #convert} reads. Null means earliest. */
     public static String text(@Nullable Position position) {
@@ -25,7 +25,7 @@ public final class Positions implements ITypeConverter<Position> {
 
     @Override
     public Position convert(String text) {
-        Start start = Arguments.read(() -> Starts.parse(text, Instant.now(), Arguments::time));
+        Start start = Arguments.read(() -> StartPositions.parse(text, Instant.now(), Arguments::time));
         if (start.hasTime()) {
             return Position.time(Instant.ofEpochSecond(
                     start.getTime().getSeconds(), start.getTime().getNanos()));

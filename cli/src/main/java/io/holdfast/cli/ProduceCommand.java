@@ -1,6 +1,6 @@
 package io.holdfast.cli;
 
-import io.holdfast.cli.input.Destination;
+import io.holdfast.cli.input.InputDestination;
 import io.holdfast.cli.input.LineFailures;
 import io.holdfast.cli.input.RecordInput;
 import io.holdfast.cli.input.RecordInput.Entry;
@@ -199,8 +199,8 @@ final class ProduceCommand implements Callable<Integer> {
 
     private RecordInput records(InputStream in, Producer producer) throws IOException {
         String source = file == null ? "the input" : file.toString();
-        Destination to = new Destination(
-                topic, partition, () -> Math.min(Destination.RECORD_BYTES_MAX, producer.recordBytesMax(topic)));
+        InputDestination to = new InputDestination(
+                topic, partition, () -> Math.min(InputDestination.RECORD_BYTES_MAX, producer.recordBytesMax(topic)));
         return input.records(in, source, to, warning -> progress.done("warning: " + warning));
     }
 

@@ -2,7 +2,7 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.holdfast.cli.input.Destination;
+import io.holdfast.cli.input.InputDestination;
 import io.holdfast.cli.input.LineFailures;
 import io.holdfast.cli.input.RecordInput;
 import io.holdfast.cli.input.RecordInput.Entry;
@@ -110,7 +110,7 @@ final class PublishCommand implements Callable<Integer> {
     }
 
     private void publishLines(Subjects subjects) throws IOException {
-        Destination to = new Destination("", null, () -> Destination.RECORD_BYTES_MAX);
+        InputDestination to = new InputDestination("", null, () -> InputDestination.RECORD_BYTES_MAX);
         try {
             RecordInput lines =
                     input.records(System.in, "the input", to, warning -> Output.error("warning: " + warning));

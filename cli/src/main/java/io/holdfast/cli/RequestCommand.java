@@ -2,7 +2,7 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.holdfast.cli.input.Destination;
+import io.holdfast.cli.input.InputDestination;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Message;
 import io.holdfast.record.RecordHeader;
@@ -64,9 +64,11 @@ final class RequestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        byte[] value = text == null ? System.in.readNBytes(Destination.RECORD_BYTES_MAX + 1) : text.getBytes(UTF_8);
-        if (value.length > Destination.RECORD_BYTES_MAX) {
-            throw new IOException("split the request: it has more than " + Destination.RECORD_BYTES_MAX + " bytes");
+        byte[] value =
+                text == null ? System.in.readNBytes(InputDestination.RECORD_BYTES_MAX + 1) : text.getBytes(UTF_8);
+        if (value.length > InputDestination.RECORD_BYTES_MAX) {
+            throw new IOException(
+                    "split the request: it has more than " + InputDestination.RECORD_BYTES_MAX + " bytes");
         }
         Message request = new Message(subject, null, value, headers, null, System.currentTimeMillis());
         try (HoldfastClient client = connect.connect()) {

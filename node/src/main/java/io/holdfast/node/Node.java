@@ -89,8 +89,8 @@ public final class Node implements Closeable {
                 formation.formation().getPartitionEngine());
         state.setLoading(true);
         base.server.belongTo(state.clusterId());
-        base.greetings.onOtherCluster(
-                new SecondCluster(base.data, base.identity.self(), formation.formation(), state, onFatal)::greetedBy);
+        base.greetings.onOtherCluster(new SecondClusterGuard(
+                base.data, base.identity.self(), formation.formation(), state, onFatal)::greetedBy);
         state.watch(() -> warnIfOnlyInitialNode(state));
         state.watch(() -> stopIfTooOld(state));
         state.watch(() -> base.format.raiseTo(state.image().clusterNodes().featureLevel()));

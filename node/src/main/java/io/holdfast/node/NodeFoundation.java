@@ -69,7 +69,7 @@ final class NodeFoundation {
         DurableDirectory.createPrivate(data);
         steps.started("directory lock", DirectoryLock.take(data));
         format = DataFormat.check(data);
-        SecondCluster.checkNotFound(data);
+        SecondClusterGuard.checkNotFound(data);
         disk = new DiskSpace(data, config.diskFreeBytesMin());
         threads = steps.started("threads", new NodeThreads());
         memory = new MemoryBudget(Runtime.getRuntime().maxMemory(), DirectMemory.max(), threads.requests);
@@ -87,7 +87,7 @@ final class NodeFoundation {
             tables = steps.started("state tables", StateTables.open(data.resolve("state"), libraries.path()));
         }
         identity = NodeIdentity.open(tables, configured(config, version));
-        DataParts.checkHaveOwner(data, identity);
+        DataFolders.checkHaveOwner(data, identity);
         greetings = new Greetings(identity);
         tls = tls(config, steps);
         nodeOperations = new NodeOperations(

@@ -82,7 +82,7 @@ final class NodeGroups {
                 state.clusterId(),
                 config.bindHost(),
                 config.raftPort(),
-                base.data.resolve(DataParts.RAFT),
+                base.data.resolve(DataFolders.RAFT),
                 config.raft(),
                 hasChangedEngine || state.formedWith() == PartitionEngine.PARTITION_ENGINE_RATIS,
                 raftTls,
@@ -107,7 +107,7 @@ final class NodeGroups {
 
         gates = new ParentGates(state);
         partitions = new PartitionHost(
-                base.data.resolve(DataParts.PARTITIONS),
+                base.data.resolve(DataFolders.PARTITIONS),
                 base.tables,
                 payloadReaders,
                 checkpoints,
@@ -173,7 +173,7 @@ final class NodeGroups {
 
     /** The Raft log of the metadata group in the data directory of a stopped node. */
     static ClosedLog metadataLog(Path data) {
-        return RatisHost.closedLog(data.resolve(DataParts.RAFT), GroupId.METADATA);
+        return RatisHost.closedLog(data.resolve(DataFolders.RAFT), GroupId.METADATA);
     }
 
     /** The address from the metadata. Before the node has metadata, the one from which that node has called, or the configured one. */

@@ -43,10 +43,10 @@ import io.holdfast.node.subject.service.SubjectServices;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
-import io.holdfast.protocols.mqtt.session.Sessions;
-import io.holdfast.protocols.mqtt.session.delivery.Deliveries;
+import io.holdfast.protocols.mqtt.session.ClientSessions;
+import io.holdfast.protocols.mqtt.session.delivery.SessionDeliveries;
 import io.holdfast.protocols.mqtt.session.publish.OutboxHomes;
-import io.holdfast.protocols.mqtt.session.publish.Publishing;
+import io.holdfast.protocols.mqtt.session.publish.PublishContext;
 import io.holdfast.protocols.mqtt.session.retention.FallbackMigration;
 import io.holdfast.protocols.mqtt.session.retention.SessionRetention;
 import io.holdfast.protocols.mqtt.session.store.SessionStore;
@@ -79,7 +79,7 @@ final class NodeServices {
     private final Router router;
     private final SubjectServices subjects;
     private final Broker broker;
-    private final Sessions sessions;
+    private final ClientSessions sessions;
     private final RunningGateways gateways;
 
     NodeServices(NodeFoundation base, NodeGroups groups, ClusterState state, Steps steps) throws IOException {
@@ -140,7 +140,7 @@ final class NodeServices {
         steps.started(
                 "index of subjects",
                 new SubjectIndexer(
-                        state, base.data.resolve(DataParts.SUBJECTS), base.disk::isNearlyFull, base.registry));
+                        state, base.data.resolve(DataFolders.SUBJECTS), base.disk::isNearlyFull, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
         LiveBus bus = new LiveBus(config.live(), base.memory, base.registry);
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
@@ -152,12 +152,12 @@ final class NodeServices {
                 steps.started("logged queues", new LoggedQueues(node, queueGroups.local(), topology::deleteQueueOf));
         Broker.Queues queues = startDeclaredQueues(node, base, security, topology, logged, deadLetters, steps);
         broker = steps.started("broker", new Broker(node, queues, router, bus, operations::call, log.appends()));
-        Publishing publishing = new Publishing(node, router, retained);
+        PublishContext publishing = new PublishContext(node, router, retained);
         SessionStore store =
                 steps.started("sessions", new SessionStore(node, log, new OutboxHomes(node, publishing, bus)));
-        Deliveries deliveries = steps.started(
+        SessionDeliveries deliveries = steps.started(
                 "deliveries",
-                new Deliveries(
+                new SessionDeliveries(
                         node,
                         operations::call,
                         security.guard().rates(),
@@ -171,7 +171,7 @@ final class NodeServices {
                 "retention",
                 new Retention(state, consumers, awaited, base.disk::isNearlyFull, node.executor(), node.timer()));
         steps.started("fallback topic", new FallbackMigration(node, store, router.fallback()));
-        sessions = new Sessions(router, store, publishing, deliveries);
+        sessions = new ClientSessions(router, store, publishing, deliveries);
         GatewayContext gateway =
                 new GatewayContext(node, operations, consumerGroups, router, broker, sessions, log.writer());
         Logins logins = security.logins();

@@ -1,7 +1,7 @@
 package io.holdfast.node;
 
 import io.holdfast.consensus.engine.JournalFolders;
-import io.holdfast.consensus.engine.LoopChoice;
+import io.holdfast.consensus.engine.LoopAssignment;
 import io.holdfast.consensus.engine.SharedHosts;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -51,7 +51,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
         this.state = state;
         this.tls = tls;
         this.onFatal = onFatal;
-        this.folders = new JournalFolders(base.data.resolve(DataParts.JOURNAL));
+        this.folders = new JournalFolders(base.data.resolve(DataFolders.JOURNAL));
         state.watch(this::passMetadata);
         raft.serve(SharedHosts.preamble(), this::accept);
     }
@@ -76,8 +76,8 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                 failure -> onFatal.accept("the journal of the partitions failed: " + failure.getMessage()
                         + ". It is unknown which data reached the disk, so this process stops. The other"
                         + " replicas have everything that was acknowledged"));
-        LoopChoice choice =
-                new LoopChoice(config.partitionLoops(), () -> state.image().supports(2));
+        LoopAssignment choice =
+                new LoopAssignment(config.partitionLoops(), () -> state.image().supports(2));
         SharedHosts host = new SharedHosts(setup, folders, choice);
         host.refuse(base.identity::isRemoved);
         running = host;

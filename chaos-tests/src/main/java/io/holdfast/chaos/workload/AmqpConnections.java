@@ -46,7 +46,7 @@ final class AmqpConnections {
         });
         Path certificates = environment.clients().certificates();
         if (certificates != null) {
-            factory.useSslProtocol(ClientTls.context(certificates));
+            factory.useSslProtocol(WorkloadTls.context(certificates));
             factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
         }
         return factory.newConnection();

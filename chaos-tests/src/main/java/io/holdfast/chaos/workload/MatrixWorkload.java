@@ -90,9 +90,9 @@ public final class MatrixWorkload extends Workload {
                 NO_HOME);
         addLasting("queue", amqp.queue("matrix-queue", FIRST_TOPIC), HOME, NO_HOME, LIVE);
         addLasting("stomp", text.durableSubscription(), HOME, NO_HOME, LIVE);
-        addLasting("ttl", new DeadLetterRoute.Expiry(amqp), HOME, NO_HOME, LIVE);
-        addLasting("delay", new DeadLetterRoute.Delay(amqp), HOME, NO_HOME, LIVE);
-        addLasting("reject", new DeadLetterRoute.Rejection(amqp), HOME, NO_HOME, LIVE);
+        addLasting("ttl", new DeadLetterDestination.Expiry(amqp), HOME, NO_HOME, LIVE);
+        addLasting("delay", new DeadLetterDestination.Delay(amqp), HOME, NO_HOME, LIVE);
+        addLasting("reject", new DeadLetterDestination.Rejection(amqp), HOME, NO_HOME, LIVE);
         addChanging(
                 "new-queue",
                 n -> amqp.queue("matrix-queue-" + n, FIRST_TOPIC),

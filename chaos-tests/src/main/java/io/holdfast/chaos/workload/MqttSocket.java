@@ -54,7 +54,7 @@ final class MqttSocket implements AutoCloseable {
         MqttSocket opened = new MqttSocket(
                 certificates == null
                         ? new Socket()
-                        : ClientTls.context(certificates).getSocketFactory().createSocket());
+                        : WorkloadTls.context(certificates).getSocketFactory().createSocket());
         try {
             opened.logIn(HostAndPort.fromString(environment.mqttAddress(node)), request);
             return opened;

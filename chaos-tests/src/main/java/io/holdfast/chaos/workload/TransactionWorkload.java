@@ -61,8 +61,8 @@ public final class TransactionWorkload extends Workload {
     public void start() {
         startClient("writer-0", new TransactionWriter(this, "writer-0"));
         startClient("writer-1", new TransactionWriter(this, "writer-1"));
-        startClient("kafka-writer", new KafkaTransactions.Writer(this, kafka));
-        startClient("kafka-reader", new KafkaTransactions.Reader(this, kafka));
+        startClient("kafka-writer", new KafkaTransactionClients.Writer(this, kafka));
+        startClient("kafka-reader", new KafkaTransactionClients.Reader(this, kafka));
         startClient("reader", new TransactionReads(this).following());
         for (TransactionCopier.Kind kind : TransactionCopier.Kind.values()) {
             for (String id : List.of(kind.topic + "-0", kind.topic + "-1")) {

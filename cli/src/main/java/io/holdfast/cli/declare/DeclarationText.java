@@ -47,7 +47,7 @@ public final class DeclarationText {
      * @throws io.holdfast.node.config.ConfigException for unknown names and invalid values
      */
     public static void read(JsonNode namespaces, String where, Declarations into) {
-        new Fields(namespaces, where).named().forEach((namespace, sections) -> {
+        new ConfigMapping(namespaces, where).named().forEach((namespace, sections) -> {
             sections.allowOnly(EXCHANGES, QUEUES, BINDINGS);
             into.namespaces().add(namespace);
             sections.inner(EXCHANGES).named().forEach((name, fields) -> into.add(exchange(namespace, name, fields)));
@@ -56,7 +56,7 @@ public final class DeclarationText {
         });
     }
 
-    private static Exchange exchange(String namespace, String name, Fields fields) {
+    private static Exchange exchange(String namespace, String name, ConfigMapping fields) {
         fields.allowOnly("type", DURABLE, AUTO_DELETE, "internal", "delayed", ARGUMENTS, PRESET);
         Exchange.Type type = type(fields.text("type"));
         if (type == null) {
@@ -84,7 +84,7 @@ public final class DeclarationText {
         return null;
     }
 
-    private static QueueDeclaration queue(String namespace, String name, Fields fields) {
+    private static QueueDeclaration queue(String namespace, String name, ConfigMapping fields) {
         fields.allowOnly(DURABLE, AUTO_DELETE, ARGUMENTS, PRESET);
         return new QueueDeclaration(
                 namespace,
@@ -96,7 +96,7 @@ public final class DeclarationText {
                 fields.texts(PRESET));
     }
 
-    private static Binding binding(String namespace, Fields fields) {
+    private static Binding binding(String namespace, ConfigMapping fields) {
         fields.allowOnly("source", "queue", "exchange", "key", ARGUMENTS);
         boolean toQueue = fields.has("queue");
         if (toQueue == fields.has("exchange")) {

@@ -55,7 +55,7 @@ final class RabbitDefinitions {
     private static final String QUEUE_TYPE = "x-queue-type";
     private static final String DELAYED_TYPE = "x-delayed-type";
 
-    private final Fields file;
+    private final ConfigMapping file;
     private final Declarations declarations = Declarations.none();
     private final List<String> leftOut = new ArrayList<>();
     private final Map<String, String> defaultQueueTypes = new HashMap<>();
@@ -76,7 +76,7 @@ final class RabbitDefinitions {
      * @throws ConfigException if the file is invalid
      */
     static RabbitDefinitions parse(String text, String name, @Nullable String namespace) {
-        RabbitDefinitions definitions = new RabbitDefinitions(new Fields(json(text, name), name), namespace);
+        RabbitDefinitions definitions = new RabbitDefinitions(new ConfigMapping(json(text, name), name), namespace);
         definitions.read();
         return definitions;
     }
@@ -99,7 +99,7 @@ final class RabbitDefinitions {
         }
     }
 
-    private RabbitDefinitions(Fields file, @Nullable String namespace) {
+    private RabbitDefinitions(ConfigMapping file, @Nullable String namespace) {
         this.file = file;
         this.isSingle = !file.has("vhosts")
                 && Stream.of("queues", "exchanges", "bindings")
@@ -109,7 +109,7 @@ final class RabbitDefinitions {
     }
 
     /** Version 3 names a single virtual host only there. */
-    private static String hostOfPolicies(Fields file) {
+    private static String hostOfPolicies(ConfigMapping file) {
         return Stream.of("policies", "parameters")
                 .flatMap(section -> file.list(section).stream())
                 .filter(entry -> entry.has("vhost"))
@@ -143,7 +143,7 @@ final class RabbitDefinitions {
     }
 
     private void readNamespaces() {
-        for (Fields host : isSingle ? List.of(file) : file.list("vhosts")) {
+        for (ConfigMapping host : isSingle ? List.of(file) : file.list("vhosts")) {
             String name = isSingle ? namespace(host) : host.text("name");
             if (only == null || only.equals(name)) {
                 declarations.namespaces().add(name);
@@ -154,15 +154,15 @@ final class RabbitDefinitions {
         }
     }
 
-    private String namespace(Fields entry) {
+    private String namespace(ConfigMapping entry) {
         return isSingle && only != null ? only : entry.text("vhost");
     }
 
-    private Name name(Fields entry) {
+    private Name name(ConfigMapping entry) {
         return new Name(namespace(entry), entry.text("name"));
     }
 
-    private List<Fields> entries(String section) {
+    private List<ConfigMapping> entries(String section) {
         return file.list(section).stream()
                 .filter(entry -> only == null || only.equals(namespace(entry)))
                 .toList();
@@ -170,10 +170,10 @@ final class RabbitDefinitions {
 
     private List<RabbitPolicy> policies() {
         List<RabbitPolicy> policies = new ArrayList<>();
-        for (Fields entry : entries("policies")) {
+        for (ConfigMapping entry : entries("policies")) {
             policies.add(RabbitPolicy.of(namespace(entry), entry.text("name"), false, entry));
         }
-        for (Fields entry : entries("parameters")) {
+        for (ConfigMapping entry : entries("parameters")) {
             if (entry.text("component").equals("operator_policy")) {
                 policies.add(RabbitPolicy.of(namespace(entry), entry.text("name"), true, entry.inner("value")));
             }
@@ -181,7 +181,7 @@ final class RabbitDefinitions {
         return policies;
     }
 
-    private void exchange(Fields entry, RabbitPolicies policies) {
+    private void exchange(ConfigMapping entry, RabbitPolicies policies) {
         Name name = name(entry);
         if (name.name().isEmpty() || Declarations.STANDARD_EXCHANGES.contains(name.name())) {
             return;
@@ -211,7 +211,7 @@ final class RabbitDefinitions {
                 folded.preset()));
     }
 
-    private void queue(Fields entry, RabbitPolicies policies) {
+    private void queue(ConfigMapping entry, RabbitPolicies policies) {
         Name name = name(entry);
         QueueDeclaration own = new QueueDeclaration(
                 name.namespace(),
@@ -246,7 +246,7 @@ final class RabbitDefinitions {
     }
 
     /** The versions of RabbitMQ write the type in different places, and some write "undefined". */
-    private String queueType(Fields entry, QueueDeclaration queue) {
+    private String queueType(ConfigMapping entry, QueueDeclaration queue) {
         boolean takesDefault = queue.durable() && !queue.autoDelete();
         return Stream.of(
                         entry.text("type", ""),
@@ -270,7 +270,7 @@ final class RabbitDefinitions {
         };
     }
 
-    private void binding(Fields entry) {
+    private void binding(ConfigMapping entry) {
         String destinationType = entry.text("destination_type");
         boolean toQueue = destinationType.equals("queue");
         if (!toQueue && !destinationType.equals("exchange")) {
@@ -299,7 +299,7 @@ final class RabbitDefinitions {
         }
     }
 
-    private void parameter(Fields entry) {
+    private void parameter(ConfigMapping entry) {
         String component = entry.text("component");
         String advice = switch (component) {
             case "operator_policy" -> null;
@@ -314,19 +314,19 @@ final class RabbitDefinitions {
     }
 
     private void readAccess() {
-        for (Fields user : file.list("users")) {
+        for (ConfigMapping user : file.list("users")) {
             String name = user.text("name");
             leftOut.add("user " + name + ": Holdfast cannot use RabbitMQ's password hashes. On a secured cluster:"
                     + " holdfast user create " + ShellWords.quote(name) + " --password-prompt");
         }
-        for (Fields entry : entries("permissions")) {
+        for (ConfigMapping entry : entries("permissions")) {
             leftOut.add("the permissions of " + new Name(namespace(entry), entry.text("user")) + " (configure '"
                     + entry.text("configure", "") + "', write '" + entry.text("write", "") + "', read '"
                     + entry.text("read", "") + "'): Holdfast has names and prefixes instead of regular expressions."
                     + " On a secured cluster: holdfast permission grant USER ACTION --exchange NAME --queue NAME, with"
                     + " create and delete for configure, publish for write, and consume for read");
         }
-        for (Fields entry : entries("topic_permissions")) {
+        for (ConfigMapping entry : entries("topic_permissions")) {
             leftOut.add("the topic permissions of " + new Name(namespace(entry), entry.text("user")) + " for exchange "
                     + entry.text("exchange", "") + ": Holdfast checks routing keys only for amq.topic, as subjects."
                     + " On a secured cluster: holdfast permission grant --help");
@@ -334,7 +334,7 @@ final class RabbitDefinitions {
     }
 
     private void readRest() {
-        for (Fields entry : file.list("global_parameters")) {
+        for (ConfigMapping entry : file.list("global_parameters")) {
             String name = entry.text("name");
             if (!name.startsWith("cluster_") && !name.startsWith("internal") && !name.startsWith("imported_")) {
                 leftOut.add("global parameter " + name + ": Holdfast has no such setting");

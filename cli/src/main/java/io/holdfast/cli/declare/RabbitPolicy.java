@@ -68,7 +68,7 @@ record RabbitPolicy(
         }
     }
 
-    static RabbitPolicy of(String namespace, String name, boolean isOperators, Fields fields) {
+    static RabbitPolicy of(String namespace, String name, boolean isOperators, ConfigMapping fields) {
         Long priority = Longs.tryParse(fields.text("priority", "0"));
         if (priority == null) {
             throw fields.wrong("priority: expected a whole number");
@@ -83,7 +83,7 @@ record RabbitPolicy(
                 ArgumentText.read(mapping(fields.node().path("definition")), fields.where() + ": definition"));
     }
 
-    private static Pattern pattern(Fields fields) {
+    private static Pattern pattern(ConfigMapping fields) {
         String text = fields.text("pattern");
         String advice = "write the pattern '" + text + "' as a regular expression of Java: ";
         if (POSIX_CLASS.matcher(text).find()) {

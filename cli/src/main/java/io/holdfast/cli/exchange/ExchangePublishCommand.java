@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
-import io.holdfast.cli.input.Destination;
+import io.holdfast.cli.input.InputDestination;
 import io.holdfast.client.ExchangeMessage;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
@@ -83,9 +83,9 @@ final class ExchangePublishCommand implements Callable<Integer> {
     }
 
     private byte[] body() throws IOException {
-        byte[] body = text == null ? System.in.readNBytes(Destination.RECORD_BYTES_MAX + 1) : text.getBytes(UTF_8);
-        if (body.length > Destination.RECORD_BYTES_MAX) {
-            throw new IOException("send less: a message has at most " + Destination.RECORD_BYTES_MAX + " bytes");
+        byte[] body = text == null ? System.in.readNBytes(InputDestination.RECORD_BYTES_MAX + 1) : text.getBytes(UTF_8);
+        if (body.length > InputDestination.RECORD_BYTES_MAX) {
+            throw new IOException("send less: a message has at most " + InputDestination.RECORD_BYTES_MAX + " bytes");
         }
         return body;
     }

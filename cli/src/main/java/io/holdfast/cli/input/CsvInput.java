@@ -23,7 +23,7 @@ public final class CsvInput implements RecordInput {
     private static final CharMatcher SEPARATORS = CharMatcher.anyOf(CsvRows.USUAL_SEPARATORS);
 
     private final CsvRows rows;
-    private final Destination to;
+    private final InputDestination to;
     private final @Nullable String key;
     private final boolean hasHeader;
     private final List<String> names;
@@ -37,7 +37,7 @@ public final class CsvInput implements RecordInput {
      * @param key of every record, if there is no key column
      * @throws IOException if the header is not valid
      */
-    public CsvInput(InputStream in, String name, CsvOptions options, @Nullable String key, Destination to)
+    public CsvInput(InputStream in, String name, CsvOptions options, @Nullable String key, InputDestination to)
             throws IOException {
         rows = new CsvRows(TextEncoding.asUtf8(in, name), options.separator, to);
         this.to = to;

@@ -33,7 +33,7 @@ final class CsvRows {
     private static final Pattern LINE_END = Pattern.compile("\r\n|\r|\n");
     private static final int COLUMNS_MAX = 16_384;
 
-    private final Destination to;
+    private final InputDestination to;
     private final CsvParser parser;
     private final boolean knowsSeparator;
     private long line = 1;
@@ -43,7 +43,7 @@ final class CsvRows {
     record Row(long line, List<String> cells) {}
 
     /** @param given the separator; null to take it from Excel's {@code sep=} line or from the first row */
-    CsvRows(InputStream utf8, @Nullable Character given, Destination to) throws IOException {
+    CsvRows(InputStream utf8, @Nullable Character given, InputDestination to) throws IOException {
         this.to = to;
         BufferedReader in = new BufferedReader(new InputStreamReader(utf8, ISO_8859_1));
         Character separator = given;
@@ -69,12 +69,12 @@ final class CsvRows {
     /** Skips blank lines, and returns the start of the next row. */
     private String peekRow(BufferedReader in) throws IOException {
         while (true) {
-            in.mark(Destination.SMALL_BYTES + 1);
+            in.mark(InputDestination.SMALL_BYTES + 1);
             StringBuilder row = new StringBuilder();
             Quotes quotes = new Quotes();
             int next = in.read();
             while (next >= 0
-                    && row.length() < Destination.SMALL_BYTES - 1
+                    && row.length() < InputDestination.SMALL_BYTES - 1
                     && (quotes.contain((char) next) || (next != '\r' && next != '\n'))) {
                 row.append((char) next);
                 next = in.read();
@@ -168,7 +168,7 @@ final class CsvRows {
         @Override
         public int read(char[] into, int from, int length) throws IOException {
             // The parser reads ahead, and quotes around cells are not part of the record.
-            long beyondSmall = bytesOfRow - Destination.SMALL_BYTES;
+            long beyondSmall = bytesOfRow - InputDestination.SMALL_BYTES;
             if (beyondSmall > 0 && beyondSmall > to.recordBytesMax().getAsInt()) {
                 throw stopped(to.tooLarge("the row has more than " + beyondSmall + " bytes") + "; or close its quote");
             }

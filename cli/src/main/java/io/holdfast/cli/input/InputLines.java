@@ -19,7 +19,7 @@ final class InputLines {
 
     private final InputStream in;
     private final LongSupplier lineBytesMax;
-    private final byte[] buffer = new byte[Destination.SMALL_BYTES];
+    private final byte[] buffer = new byte[InputDestination.SMALL_BYTES];
     private int position;
     private int limit;
     private long number;
@@ -34,7 +34,7 @@ final class InputLines {
     @SuppressWarnings("ArrayRecordComponent") // nobody compares them
     record Line(long number, byte @Nullable [] bytes, long size) {}
 
-    /** @param lineBytesMax is asked only for lines above {@link Destination#SMALL_BYTES} */
+    /** @param lineBytesMax is asked only for lines above {@link InputDestination#SMALL_BYTES} */
     InputLines(InputStream in, LongSupplier lineBytesMax) {
         this.in = in;
         this.lineBytesMax = lineBytesMax;
@@ -53,7 +53,7 @@ final class InputLines {
                 end++;
             }
             size += end - position;
-            fits = fits && (size <= Destination.SMALL_BYTES || size <= lineBytesMax.getAsLong());
+            fits = fits && (size <= InputDestination.SMALL_BYTES || size <= lineBytesMax.getAsLong());
             if (fits) {
                 parts.add(Arrays.copyOfRange(buffer, position, end));
             } else {

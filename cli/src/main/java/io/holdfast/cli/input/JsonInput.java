@@ -30,7 +30,7 @@ public final class JsonInput implements RecordInput {
     private static final int LINE_BYTES_MAX = 32 << 20;
 
     private final InputLines lines;
-    private final Destination to;
+    private final InputDestination to;
     private final ZoneId zone;
     private final Consumer<String> warnings;
     private boolean hasNamedZone;
@@ -39,7 +39,7 @@ public final class JsonInput implements RecordInput {
      * @param name of the input, for messages
      * @param zone of times that name none
      */
-    public JsonInput(InputStream in, String name, Destination to, ZoneId zone, Consumer<String> warnings)
+    public JsonInput(InputStream in, String name, InputDestination to, ZoneId zone, Consumer<String> warnings)
             throws IOException {
         this.zone = zone;
         this.warnings = warnings;
@@ -131,7 +131,7 @@ public final class JsonInput implements RecordInput {
         Long timeMs = PrintedRecord.toHttp(object);
         // The conversion makes several copies. Even Base64 has fewer than 2 characters for a byte.
         long characters = characters(object);
-        if (characters > Destination.SMALL_BYTES
+        if (characters > InputDestination.SMALL_BYTES
                 && characters / 2 > to.recordBytesMax().getAsInt()) {
             throw new IllegalArgumentException(to.tooLarge("it has " + characters + " characters"));
         }

@@ -35,7 +35,7 @@ public record LineForm(
     }
 
     /** @throws IllegalArgumentException if the line is not a record; the message says why */
-    ProducerRecord record(Destination to, byte[] line) {
+    ProducerRecord record(InputDestination to, byte[] line) {
         byte[] rest = line;
         String id = null;
         if (idSeparator != null) {

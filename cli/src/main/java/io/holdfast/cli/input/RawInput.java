@@ -33,17 +33,17 @@ public final class RawInput implements RecordInput {
     private final InputLines lines;
     private final String name;
     private final LineForm form;
-    private final Destination to;
+    private final InputDestination to;
     private final Consumer<String> warnings;
     private final Set<String> warned = new HashSet<>();
 
     /** @param name of the input, for messages */
-    public RawInput(InputStream in, String name, LineForm form, Destination to, Consumer<String> warnings)
+    public RawInput(InputStream in, String name, LineForm form, InputDestination to, Consumer<String> warnings)
             throws IOException {
         // Separators are not part of the record.
         lines = new InputLines(
                 form.delete() ? TextEncoding.asUtf8(in, name) : in,
-                () -> (long) to.recordBytesMax().getAsInt() + Destination.SMALL_BYTES);
+                () -> (long) to.recordBytesMax().getAsInt() + InputDestination.SMALL_BYTES);
         this.name = name;
         this.form = form;
         this.to = to;

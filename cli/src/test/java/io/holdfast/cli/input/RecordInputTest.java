@@ -24,7 +24,7 @@ import picocli.CommandLine;
 
 /** Each input gives the records that its author meant, or a message with the line and the cause. */
 class RecordInputTest {
-    private static final Destination TO = new Destination("t", null, () -> 100_000);
+    private static final InputDestination TO = new InputDestination("t", null, () -> 100_000);
     private static final LineForm KEYS = new LineForm(null, null, null, true);
     private static final LineForm PAIRS = new LineForm(null, ":", null, false);
 

@@ -10,7 +10,8 @@ package io.holdfast.consensus.component;
  * @param logEnd offset of the next record
  * @param transactions those of the partition, including the changes of the commands before this one
  */
-public record AppliedEntry(long index, long term, long nowMs, long logStart, long logEnd, Transactions transactions) {
+public record AppliedEntry(
+        long index, long term, long nowMs, long logStart, long logEnd, PartitionTransactions transactions) {
     /** The end of the log for readers of committed records. */
     public long stableOffset() {
         return transactions.stableOffset(logEnd);

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the committed entries of a replica in order: {@link SmallPortions small portions} on the loop, others on workers. At most one
+ * Applies the committed entries of a replica in order: {@link InlineApplier small portions} on the loop, others on workers. At most one
  * portion is under way, so a slow state machine holds little memory. Loop thread.
  */
 final class Application {
@@ -30,7 +30,7 @@ final class Application {
     private final GroupLog log;
     private final Proposals proposals;
     private final ApplyQueue queue;
-    private final SmallPortions small;
+    private final InlineApplier small;
     /** Called on the loop after each portion, and when the workers have room for the next one. */
     private final Runnable onApplied;
     /** The last entry of the portions so far. */
@@ -53,7 +53,7 @@ final class Application {
             GroupLog log,
             Proposals proposals,
             ApplyQueue queue,
-            SmallPortions small,
+            InlineApplier small,
             Runnable onApplied) {
         this.machine = machine;
         this.log = log;
@@ -99,7 +99,7 @@ final class Application {
         }
     }
 
-    private final class Steps implements SmallPortions.Portion {
+    private final class Steps implements InlineApplier.Portion {
         private final List<Step> steps;
         private final long bytes;
         private final CompletableFuture<Void> done = new CompletableFuture<>();

@@ -28,7 +28,7 @@ final class ApplyQueue {
     private final AtomicInteger called = new AtomicInteger();
 
     private final AtomicLong waitingBytes = new AtomicLong();
-    private final ApplyTurns turns = new ApplyTurns();
+    private final ApplyWaiters turns = new ApplyWaiters();
 
     private long addedBytes;
     private long waitingBytesMax = WAITING_BYTES_MAX;

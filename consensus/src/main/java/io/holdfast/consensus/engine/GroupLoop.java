@@ -63,7 +63,7 @@ final class GroupLoop implements Closeable {
     private final Consumer<IOException> onDiskFailure;
     private final Executor callers;
     private final ApplyQueue applyQueue;
-    private final SmallPortions smallPortions;
+    private final InlineApplier smallPortions;
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final Runnable wakeUp;
     private final Map<GroupId, OpenGroup> groups = new HashMap<>();
@@ -90,7 +90,7 @@ final class GroupLoop implements Closeable {
             LoopMemory memory,
             Timing timing,
             NodeLinks links,
-            SmallPortions smallPortions,
+            InlineApplier smallPortions,
             Task upkeep,
             Consumer<IOException> onDiskFailure,
             Executor callers) {
@@ -178,7 +178,7 @@ final class GroupLoop implements Closeable {
 
     /**
      * Completes the result of a caller. What follows it may block, so it does not run on the loop. Only the results of
-     * {@link SmallPortions small entries} do.
+     * {@link InlineApplier small entries} do.
      */
     void answer(Runnable completion) {
         try {
@@ -225,7 +225,7 @@ final class GroupLoop implements Closeable {
         return applyQueue;
     }
 
-    SmallPortions smallPortions() {
+    InlineApplier smallPortions() {
         return smallPortions;
     }
 

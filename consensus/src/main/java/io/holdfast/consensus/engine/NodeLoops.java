@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * any loop, and each carries the leaderships of all. Any thread.
  */
 final class NodeLoops {
-    private final LoopChoice choice;
+    private final LoopAssignment choice;
     private final KnownNodes nodes = new KnownNodes();
     private final List<GroupLoop> loops = new CopyOnWriteArrayList<>();
     private final AtomicInteger pauses = new AtomicInteger();
 
-    NodeLoops(LoopChoice choice) {
+    NodeLoops(LoopAssignment choice) {
         this.choice = choice;
     }
 
@@ -35,8 +35,8 @@ final class NodeLoops {
     }
 
     /** For one loop. They pause together. */
-    SmallPortions newSmallPortions() {
-        return new SmallPortions(System::nanoTime, pauses);
+    InlineApplier newSmallPortions() {
+        return new InlineApplier(System::nanoTime, pauses);
     }
 
     /** Adds the next loop. All are added before the first connection is accepted. */

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 /** The shared engine of a node: one {@link SharedHost} for each loop. Any thread. */
 public final class SharedHosts implements GroupHost, Closeable {
     private final Setup setup;
-    private final LoopChoice choice;
+    private final LoopAssignment choice;
     private final NodeLoops loops;
     private final List<SharedHost> hosts = new ArrayList<>();
     private volatile Predicate<String> removedPeers = name -> false;
@@ -47,7 +47,7 @@ public final class SharedHosts implements GroupHost, Closeable {
             Consumer<IOException> onDiskFailure) {}
 
     /** Opens the journals. Each that exists gets a loop, even if new replicas have fewer loops. */
-    public SharedHosts(Setup setup, JournalFolders folders, LoopChoice choice) throws IOException {
+    public SharedHosts(Setup setup, JournalFolders folders, LoopAssignment choice) throws IOException {
         this.setup = setup;
         this.choice = choice;
         this.loops = new NodeLoops(choice);

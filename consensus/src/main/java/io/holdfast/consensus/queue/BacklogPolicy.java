@@ -50,7 +50,7 @@ public record BacklogPolicy(
                 config.getPriority() == QueuePriority.QUEUE_PRIORITY_QUORUM);
     }
 
-    /** Whether the group needs a {@link Sweep} from time to time. */
+    /** Whether the group needs a {@link BacklogSweep} from time to time. */
     public boolean isSwept() {
         return expiresEagerly || isLimited() || indexesPriorities();
     }
@@ -64,7 +64,7 @@ public record BacklogPolicy(
         return keepsDropped || isLimited() || priorityMax > 0;
     }
 
-    /** Whether appends need the {@link Admission}. */
+    /** Whether appends need the {@link BacklogAdmission}. */
     public boolean limitsAppends() {
         return isLimited() && refusesNew;
     }

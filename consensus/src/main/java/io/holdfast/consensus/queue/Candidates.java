@@ -66,7 +66,7 @@ final class Candidates {
             int max,
             long clockMs,
             long endOfLog,
-            Matches matches) {
+            MatchingOffsets matches) {
         int ahead = rule != null ? LOOK_AHEAD_RECORDS : Math.max(max, EXPIRED_RECORDS);
         return isKeyed
                 ? new Candidates(unsettled(state, clockMs, endOfLog, matches), rule, round.from())
@@ -79,7 +79,7 @@ final class Candidates {
     }
 
     private static List<StatusRange> ready(
-            QueueState state, RetryRound round, int max, long clockMs, long endOfLog, Matches matches) {
+            QueueState state, RetryRound round, int max, long clockMs, long endOfLog, MatchingOffsets matches) {
         List<StatusRange> candidates = readyAgain(state, round.from(), Long.MAX_VALUE, max, clockMs);
         addUntouched(state, max, endOfLog, matches, candidates);
         if (round.from() > 0) {
@@ -114,7 +114,7 @@ final class Candidates {
     }
 
     private static void addUntouched(
-            QueueState state, long max, long endOfLog, Matches matches, List<StatusRange> candidates) {
+            QueueState state, long max, long endOfLog, MatchingOffsets matches, List<StatusRange> candidates) {
         if (state.runs().size() >= runsMax(state)) {
             return;
         }
@@ -129,7 +129,7 @@ final class Candidates {
     }
 
     /** Unsettled ranges up to the look-ahead limit. A range whose retry is due has the phase ready. */
-    static List<StatusRange> unsettled(QueueState state, long clockMs, long endOfLog, Matches matches) {
+    static List<StatusRange> unsettled(QueueState state, long clockMs, long endOfLog, MatchingOffsets matches) {
         List<StatusRange> candidates = new ArrayList<>();
         long count = 0;
         for (StatusRange run : state.runs().all()) {

@@ -27,8 +27,8 @@ final class Dispatcher {
     private final LeaderClock clock;
     private final Priorities priorities;
     private final SelectiveGroups selective;
-    private final Sweeps sweeps;
-    private final Demand demand;
+    private final BacklogSweeps sweeps;
+    private final MemberDemand demand;
     private final ActiveMembers activeMembers = new ActiveMembers();
     /** Credits of the priority levels in weighted groups, by group id. */
     private final Map<Long, double[]> credits = new ConcurrentHashMap<>();
@@ -41,8 +41,8 @@ final class Dispatcher {
             RecordCache.View records,
             LeaderClock clock,
             SelectiveGroups selective,
-            Sweeps sweeps,
-            Demand demand) {
+            BacklogSweeps sweeps,
+            MemberDemand demand) {
         this.sweeps = sweeps;
         this.demand = demand;
         this.selective = selective;
@@ -111,7 +111,7 @@ final class Dispatcher {
             List<StatusRange> best = sweeps.of(groupId, policy).priorities().best(max + SPARE_RECORDS, nowMs, endOfLog);
             return best.isEmpty() // a full index may lack the ready records
                     ? look(groupId, policy, null, max, nowMs, endOfLog)
-                    : select(groupId, policy, Matches.UNKNOWN, state -> Candidates.of(best));
+                    : select(groupId, policy, MatchingOffsets.UNKNOWN, state -> Candidates.of(best));
         }
         PriorityOrder.Rule rule = policy.isPrioritized()
                 ? new PriorityOrder.Rule(
@@ -124,7 +124,7 @@ final class Dispatcher {
 
     private @Nullable RecordSelector look(
             long groupId, QueuePolicy policy, PriorityOrder.@Nullable Rule rule, int max, long nowMs, long endOfLog) {
-        Matches matches = selective.matches(groupId, policy);
+        MatchingOffsets matches = selective.matches(groupId, policy);
         RetryRound round = hasRounds(groupId, policy) ? rounds.getOrDefault(groupId, RetryRound.NEW) : RetryRound.NEW;
         return select(groupId, policy, matches, state -> {
             long end = policy.isSelective() ? Math.min(endOfLog, matches.until(state.next())) : endOfLog;
@@ -134,9 +134,9 @@ final class Dispatcher {
 
     private @Nullable RecordSelector lookInQuorumOrder(
             long groupId, QueuePolicy policy, int max, long nowMs, long endOfLog) {
-        Sweep sweep = sweeps.of(groupId, policy);
+        BacklogSweep sweep = sweeps.of(groupId, policy);
         List<StatusRange> high = sweep.priorities().best(max, nowMs, endOfLog);
-        Matches all = selective.matches(groupId, policy);
+        MatchingOffsets all = selective.matches(groupId, policy);
         return select(groupId, policy, all, state -> {
             Candidates byOffset = Candidates.look(state, false, null, RetryRound.NEW, max, nowMs, endOfLog, all);
             return sweep.quorumOrder().arrange(high, byOffset, max);
@@ -152,7 +152,7 @@ final class Dispatcher {
     }
 
     private @Nullable RecordSelector select(
-            long groupId, QueuePolicy policy, Matches matches, Function<QueueState, Candidates> candidates) {
+            long groupId, QueuePolicy policy, MatchingOffsets matches, Function<QueueState, Candidates> candidates) {
         TimeToLive ttl = demand.timeToLive(groupId, policy.backlog());
         return partition.ask(table -> {
             QueueState state = table.state(groupId);
@@ -200,7 +200,8 @@ final class Dispatcher {
     /** The operations that settle the records which a selector has passed over as expired or gone. */
     List<QueueOperation> drop(long groupId, RecordSelector choice) {
         List<OffsetRange> ranges = withGaps(RecordSelector.ranges(choice.expired()));
-        return Drops.of(groupId, choice.backlog(), ranges, DeathCause.DEATH_CAUSE_EXPIRED, Drops.AT_ONCE, records);
+        return DropOperations.of(
+                groupId, choice.backlog(), ranges, DeathCause.DEATH_CAUSE_EXPIRED, DropOperations.AT_ONCE, records);
     }
 
     /**

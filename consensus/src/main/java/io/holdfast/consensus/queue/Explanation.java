@@ -80,7 +80,7 @@ final class Explanation {
         if (failure != null) {
             answer.setLastFailure(failure.reason());
         }
-        if (KeptLeases.isKept(status)) {
+        if (NonExpiringLeases.isKept(status)) {
             return answer.setPhase(RecordPhase.RECORD_PHASE_LEASED)
                     .addExplanation("Member '" + status.member() + "' holds its lease, delivery number "
                             + status.delivered() + ", for " + text(clockMs - status.leasedMs()) + ".")

@@ -33,8 +33,8 @@ final class MatchSearch {
      * @param isComplete whether the last step reached the end that the log had then, with room for more matches
      * @param examined number of offsets in all steps so far, of which {@code matched} matched
      */
-    record Result(Matches matches, boolean isComplete, long examined, long matched) {
-        static final Result NONE = new Result(Matches.UNKNOWN, false, 0, 0);
+    record Result(MatchingOffsets matches, boolean isComplete, long examined, long matched) {
+        static final Result NONE = new Result(MatchingOffsets.UNKNOWN, false, 0, 0);
 
         /**
          * The end of the log for reports. Records that came after a complete search count after the next one, within a second. Until then
@@ -70,13 +70,13 @@ final class MatchSearch {
         return result;
     }
 
-    Matches matches() {
+    MatchingOffsets matches() {
         return result.matches;
     }
 
     /** The matches from an offset on: those that are known, or else those that one step finds. May read from disk. */
-    Matches from(long offset, long endOfLog, int max) {
-        Matches known = matches();
+    MatchingOffsets from(long offset, long endOfLog, int max) {
+        MatchingOffsets known = matches();
         return known.until(offset) > offset || offset >= endOfLog ? known : find(offset, endOfLog, max);
     }
 
@@ -88,7 +88,7 @@ final class MatchSearch {
      */
     CompletableFuture<Void> proceed(int plenty, int enough) {
         long at = cursor.getAsLong();
-        Matches known = matches();
+        MatchingOffsets known = matches();
         CompletableFuture<Void> over = new CompletableFuture<>();
         if (known.count(at) >= plenty) {
             over.complete(null);
@@ -116,7 +116,7 @@ final class MatchSearch {
     /** Whether the search has reached this offset, or knows as many matches as it keeps. */
     boolean hasReached(long offset) {
         long at = cursor.getAsLong();
-        Matches known = matches();
+        MatchingOffsets known = matches();
         return known.until(at) >= offset || known.count(at) >= Candidates.LOOK_AHEAD_RECORDS;
     }
 
@@ -161,7 +161,8 @@ final class MatchSearch {
         Result before = result;
         long from = before.matches.until(at);
         int room = Candidates.LOOK_AHEAD_RECORDS - before.matches.count(at);
-        Matches more = from < end && room > 0 ? find(from, end, room) : new Matches(from, from, new long[0]);
+        MatchingOffsets more =
+                from < end && room > 0 ? find(from, end, room) : new MatchingOffsets(from, from, new long[0]);
         result = new Result(
                 before.matches.continued(at, more),
                 more.until(from) >= end && more.count(from) < room,
@@ -174,7 +175,7 @@ final class MatchSearch {
     }
 
     /** Fails for damage only if it is at the first offset, so that the group still gets the records before it. */
-    private Matches find(long from, long until, int max) {
+    private MatchingOffsets find(long from, long until, int max) {
         try {
             return finder.find(from, until, max);
         } catch (Refusal e) {

@@ -41,7 +41,7 @@ final class Peek {
      * @param state null if the group has not started in this partition
      * @param begin offset at which the group would start
      */
-    List<StatusRange> runs(@Nullable QueueState state, long begin, long endOfLog, Matches matches) {
+    List<StatusRange> runs(@Nullable QueueState state, long begin, long endOfLog, MatchingOffsets matches) {
         List<StatusRange> runs = new ArrayList<>();
         if (state != null) {
             for (StatusRange run : state.runs().within(terms.fromOffset(), Long.MAX_VALUE)) {

@@ -30,7 +30,7 @@ final class PurgePlanner {
     }
 
     /** Counts the records. Call it under the lock that guards the state; the other methods need no lock. */
-    void count(QueueState state, long endOfLog, Matches matches) {
+    void count(QueueState state, long endOfLog, MatchingOffsets matches) {
         plan.setPurgeId(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE)).setBeforeOffset(endOfLog);
         QueuePurge all = QueuePurge.newBuilder()
                 .addAllPhases(phases)

@@ -50,16 +50,16 @@ public final class QueueCoordinator {
     private final Executor executor;
     private final LeaderClock clock;
     private final SelectiveGroups selective;
-    private final Demand demand;
-    private final Sweeps sweeps;
-    private final Admission admission;
+    private final MemberDemand demand;
+    private final BacklogSweeps sweeps;
+    private final BacklogAdmission admission;
     private final Dispatcher dispatcher;
     private final LapsedMembers lapsed;
     private final ReadyWaiters waiters;
     private final SettleRates rates = new SettleRates();
     private final QueueViews views;
     private final OperatorRequests operators;
-    private final KeptLeases kept;
+    private final NonExpiringLeases kept;
     private final DeadLetterSource deadLetters;
     private final CommandQueue<QueueRequest, QueueReply> requests;
     /** Whether {@link #tick} is needed: leases expire and retries become due as time passes. */
@@ -78,15 +78,15 @@ public final class QueueCoordinator {
         records = new RecordCache.View(resources.cache(), this::readIfThere);
         clock = new LeaderClock(partition, nanoTime);
         selective = new SelectiveGroups(partition, this, resources);
-        demand = new Demand(partition::nowMs);
-        sweeps = new Sweeps(partition, this, records, resources);
-        admission = new Admission(sweeps, resources);
+        demand = new MemberDemand(partition::nowMs);
+        sweeps = new BacklogSweeps(partition, this, records, resources);
+        admission = new BacklogAdmission(sweeps, resources);
         dispatcher = new Dispatcher(partition, policies, records, clock, selective, sweeps, demand);
         lapsed = new LapsedMembers(clock::nowMs);
         waiters = new ReadyWaiters(partition, executor, resources.timer(), lapsed, dispatcher::canAcquire);
         views = new QueueViews(partition, dispatcher, selective, records, clock, waiters, rates);
         operators = new OperatorRequests(partition, this, policies, records);
-        kept = new KeptLeases(partition, this, dispatcher, clock, waiters);
+        kept = new NonExpiringLeases(partition, this, dispatcher, clock, waiters);
         deadLetters = new DeadLetterSource(partition, this, records, executor);
         EarlyLeases earlyLeases = new EarlyLeases(partition, dispatcher, records, waiters, this::release);
         requests = new CommandQueue<>(
@@ -189,7 +189,7 @@ public final class QueueCoordinator {
                                 .setOffset(record.offset())
                                 .setLeaseId(record.leaseId())
                                 .setOutcome(Outcome.OUTCOME_RELEASE)
-                                .setUnseen(record.leaseMs() == KeptLeases.LEASE_MS)
+                                .setUnseen(record.leaseMs() == NonExpiringLeases.LEASE_MS)
                                 .build())
                         .toList());
     }
@@ -231,7 +231,7 @@ public final class QueueCoordinator {
         return new SnapshotRequests(partition, this, policies);
     }
 
-    public KeptLeases kept() {
+    public NonExpiringLeases kept() {
         return kept;
     }
 
@@ -243,15 +243,15 @@ public final class QueueCoordinator {
         return deadLetters;
     }
 
-    public Demand demand() {
+    public MemberDemand demand() {
         return demand;
     }
 
-    public Sweeps sweeps() {
+    public BacklogSweeps sweeps() {
         return sweeps;
     }
 
-    public Admission admission() {
+    public BacklogAdmission admission() {
         return admission;
     }
 

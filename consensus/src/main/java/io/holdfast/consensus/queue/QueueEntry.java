@@ -83,7 +83,7 @@ final class QueueEntry {
     }
 
     private static boolean isKept(Acquire acquire) {
-        return acquire.terms().leaseMs() == KeptLeases.LEASE_MS;
+        return acquire.terms().leaseMs() == NonExpiringLeases.LEASE_MS;
     }
 
     private void decideIfRoom(QueueRequest request) {
@@ -242,8 +242,9 @@ final class QueueEntry {
         }
         long leaseMs = policy.leaseMs(acquire.terms().leaseMs());
         chosenCounts.merge(acquire.groupId(), (long) chosen.size(), Long::sum);
-        CompletableFuture<List<LeasedRecord>> answer =
-                leaseMs == KeptLeases.LEASE_MS && last == endOfLog - 1 ? withRest(acquire, chosen) : acquire.result();
+        CompletableFuture<List<LeasedRecord>> answer = leaseMs == NonExpiringLeases.LEASE_MS && last == endOfLog - 1
+                ? withRest(acquire, chosen)
+                : acquire.result();
         propose(
                 QueueOperation.newBuilder()
                         .setGroupId(acquire.groupId())

@@ -40,7 +40,7 @@ public interface QueuePartition extends Leadership {
          * @param until above {@code from}, and at most the stable offset
          * @param max most matches to return
          */
-        Matches find(long from, long until, int max);
+        MatchingOffsets find(long from, long until, int max);
     }
 
     /** Finds the records that match a valid filter. The name of the topic is the subject of records without one. */

@@ -93,7 +93,7 @@ public record QueuePolicy(
      * @param askedMs duration that the member asked for; 0 for the group's default
      */
     long leaseMs(long askedMs) {
-        if (askedMs == KeptLeases.LEASE_MS) {
+        if (askedMs == NonExpiringLeases.LEASE_MS) {
             return askedMs;
         }
         return askedMs == 0 ? leaseMs : Math.min(askedMs, leaseTotalMaxMs);
@@ -138,7 +138,7 @@ public record QueuePolicy(
     /** Whether a member holds such a record. It gets no other record until that one is settled. */
     boolean holdsSuspect(QueueState state, String member) {
         StatusRange alone = state.runs().alone().get(member);
-        return alone != null && !KeptLeases.isMember(member) && isSuspect(alone.status());
+        return alone != null && !NonExpiringLeases.isMember(member) && isSuspect(alone.status());
     }
 
     /** Whether the group wants only some records. This never changes. */

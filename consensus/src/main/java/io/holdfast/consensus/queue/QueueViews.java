@@ -65,7 +65,7 @@ public final class QueueViews {
         return selective.of(groupId, dispatcher.policy(groupId));
     }
 
-    private Matches matches(long groupId) {
+    private MatchingOffsets matches(long groupId) {
         return selective.matches(groupId, dispatcher.policy(groupId));
     }
 
@@ -94,7 +94,7 @@ public final class QueueViews {
             QueueState state,
             MatchSearch.Result searched,
             long recordsEnd) {
-        Matches matches = searched.matches();
+        MatchingOffsets matches = searched.matches();
         long known = Math.min(recordsEnd, matches.until(state.next()));
         long end = searched.end(state.next(), recordsEnd);
         long next = matches.first(state.next());
@@ -128,12 +128,12 @@ public final class QueueViews {
         Peek peek = new Peek(terms, records, clock.nowMs(), search != null);
         long begin = floor(groupId);
         if (search == null) {
-            return peek.read(partition.ask(
-                    table -> peek.runs(table.state(groupId), begin, partition.stableOffset(), Matches.UNKNOWN)));
+            return peek.read(partition.ask(table ->
+                    peek.runs(table.state(groupId), begin, partition.stableOffset(), MatchingOffsets.UNKNOWN)));
         }
         long from = Math.max(terms.fromOffset(), progress(groupId, QueueState::next));
         long end = search.result().end(from, partition.stableOffset());
-        Matches matches = search.from(from, end, terms.recordsMax());
+        MatchingOffsets matches = search.from(from, end, terms.recordsMax());
         return peek.read(partition.ask(table -> peek.runs(table.state(groupId), begin, end, matches)));
     }
 
@@ -169,7 +169,7 @@ public final class QueueViews {
         }
         UnsettledKeys unsettled = new UnsettledKeys(policy, endOffset);
         long begin = floor(groupId);
-        Matches matches = matches(groupId);
+        MatchingOffsets matches = matches(groupId);
         partition.ask(table -> {
             unsettled.look(table.state(groupId), begin, matches);
             return null;
@@ -230,7 +230,7 @@ public final class QueueViews {
                 && search.from(offset, offset + 1, 1).first(offset) > offset) {
             return Explanation.ofUnwanted(policy);
         }
-        Matches matches = matches(groupId);
+        MatchingOffsets matches = matches(groupId);
         QueuePolicy ofRecord = policy != null
                         && found != null
                         && policy.held().contains(found.record().key())
@@ -303,7 +303,7 @@ public final class QueueViews {
     }
 
     private List<StatusRange> unsettledBefore(long groupId, QueuePolicy policy, long offset) {
-        Matches matches = matches(groupId);
+        MatchingOffsets matches = matches(groupId);
         List<StatusRange> runs = partition.ask(table -> {
             QueueState state = table.state(groupId);
             if (state == null) {

@@ -58,7 +58,7 @@ final class RecordSelector {
     /** Offsets that were passed over because their time to live has expired or the log no longer has them. */
     private final List<Long> expired = new ArrayList<>();
 
-    private final Matches matches;
+    private final MatchingOffsets matches;
 
     /** The cursor of a selective group after the operations that {@link #advancePast} has returned. */
     private long cursor;
@@ -69,7 +69,7 @@ final class RecordSelector {
             QueuePolicy policy,
             RecordCache.View records,
             Candidates candidates,
-            Matches matches,
+            MatchingOffsets matches,
             TimeToLive ttl) {
         this.ttl = ttl;
         this.matches = matches;
@@ -149,7 +149,7 @@ final class RecordSelector {
                 expired.add(offset);
             } else if (found != null
                     && policy.isSuspect(status)
-                    && !KeptLeases.isMember(member)
+                    && !NonExpiringLeases.isMember(member)
                     && isReady(status, found)) {
                 if (leasedBy.containsKey(member) && chosen.isEmpty() && failedLongAgo(status)) {
                     isFree(status, found);
@@ -190,7 +190,7 @@ final class RecordSelector {
 
     /** Each expired record may become a dead letter, and one entry makes only so many. */
     private boolean hasExpiredEnough() {
-        return policy.backlog().expiresEagerly() && expired.size() >= Drops.AT_ONCE;
+        return policy.backlog().expiresEagerly() && expired.size() >= DropOperations.AT_ONCE;
     }
 
     /** Whether a member that got nothing may get the records behind the expired ones, once those are settled. */
@@ -210,7 +210,7 @@ final class RecordSelector {
     /** The operation that moves the cursor past a candidate. It stops earlier if very many matches are before the candidate. */
     QueueAdvance advancePast(long offset) {
         QueueAdvance advance = matches.advance(cursor, offset + 1);
-        cursor = Matches.end(advance);
+        cursor = MatchingOffsets.end(advance);
         return advance;
     }
 

@@ -193,7 +193,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
             long start = Math.min(until, Math.max(from, startOffset()));
             ReplicaSubjects.Matches found =
                     subjects.find(selection, record -> headers.matches(record.headers()), start, until, max);
-            return new Matches(from, found.completeUntil(), Longs.toArray(found.offsets()));
+            return new MatchingOffsets(from, found.completeUntil(), Longs.toArray(found.offsets()));
         };
     }
 

@@ -49,9 +49,9 @@ public final class SelectiveGroups {
                         coordinator::wake));
     }
 
-    Matches matches(long groupId, @Nullable QueuePolicy policy) {
+    MatchingOffsets matches(long groupId, @Nullable QueuePolicy policy) {
         MatchSearch search = of(groupId, policy);
-        return search == null ? Matches.UNKNOWN : search.matches();
+        return search == null ? MatchingOffsets.UNKNOWN : search.matches();
     }
 
     private long cursor(long groupId, QueuePolicy policy) {
@@ -96,7 +96,7 @@ public final class SelectiveGroups {
             return DONE;
         }
         long cursor = cursor(groupId, policy);
-        Matches matches = matches(groupId, policy);
+        MatchingOffsets matches = matches(groupId, policy);
         long wanted = firstWanted(groupId, matches, cursor);
         return wanted == cursor
                 ? DONE
@@ -106,7 +106,7 @@ public final class SelectiveGroups {
     }
 
     /** The first offset from the cursor on that the group may get. Matches do not count if a snapshot has settled them. */
-    private long firstWanted(long groupId, Matches matches, long cursor) {
+    private long firstWanted(long groupId, MatchingOffsets matches, long cursor) {
         long until = matches.until(cursor);
         List<StatusRange> first = partition.ask(
                 table -> matches.narrow(table.stateOrUnstarted(groupId, cursor).untouched(cursor, until), 1));
@@ -121,12 +121,13 @@ public final class SelectiveGroups {
                         .thenCompose(ok -> advance(groupId, matches(groupId, policy), cursor(groupId, policy), target));
     }
 
-    private CompletableFuture<Void> advance(long groupId, Matches matches, long cursor, long target) {
+    private CompletableFuture<Void> advance(long groupId, MatchingOffsets matches, long cursor, long target) {
         if (cursor >= Math.min(target, matches.until(cursor))) {
             return DONE;
         }
         QueueAdvance advance = matches.advance(cursor, target);
-        return write(groupId, advance).thenCompose(ok -> advance(groupId, matches, Matches.end(advance), target));
+        return write(groupId, advance)
+                .thenCompose(ok -> advance(groupId, matches, MatchingOffsets.end(advance), target));
     }
 
     private CompletableFuture<Void> write(long groupId, QueueAdvance advance) {

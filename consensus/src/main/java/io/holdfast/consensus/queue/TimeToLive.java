@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * group if it is shorter. Immutable.
  *
  * @param wallMs the leader's wall clock, which also sets append times
- * @param sparedFromMs records that were appended at this time or later do not expire yet; see {@link Demand}
+ * @param sparedFromMs records that were appended at this time or later do not expire yet; see {@link MemberDemand}
  */
 record TimeToLive(BacklogPolicy policy, long wallMs, long sparedFromMs) {
     static final long NEVER = Long.MAX_VALUE;

@@ -34,7 +34,7 @@ final class UnsettledKeys {
      * @param state null if the group has not started in this partition
      * @param begin offset at which the group would start
      */
-    void look(@Nullable QueueState state, long begin, Matches matches) {
+    void look(@Nullable QueueState state, long begin, MatchingOffsets matches) {
         if (state != null) {
             for (StatusRange run : state.runs().within(state.floor(), endOffset)) {
                 if (holdsKey(run.status().phase())) {

@@ -42,7 +42,7 @@ public final class SessionCoordinator {
 
     private final SessionShard shard;
     private final OutboxWaits waits;
-    private final Shipper shipper;
+    private final OutboxRelay shipper;
     /** By owner. */
     private final Map<Long, Integer> silentTicks = new ConcurrentHashMap<>();
     /** The steps of ticks that are in flight. */
@@ -51,14 +51,15 @@ public final class SessionCoordinator {
     private volatile long tickedTerm;
 
     /** Create only one for a replica. */
-    public SessionCoordinator(Replica replica, Destinations destinations, Executor executor, Timer timer) {
-        this(new Sending.Parts(new ReplicaSessionShard(replica, executor, timer), destinations, executor, timer));
+    public SessionCoordinator(Replica replica, OutboxTargets destinations, Executor executor, Timer timer) {
+        this(new ShipmentSender.Parts(
+                new ReplicaSessionShard(replica, executor, timer), destinations, executor, timer));
     }
 
-    SessionCoordinator(Sending.Parts parts) {
+    SessionCoordinator(ShipmentSender.Parts parts) {
         shard = parts.shard();
         waits = new OutboxWaits(shard, parts.timer());
-        shipper = new Shipper(parts, waits);
+        shipper = new OutboxRelay(parts, waits);
     }
 
     // ---- requests

@@ -52,12 +52,12 @@ final class SessionRules {
     static final int RECEIVED_MAX = 1024;
 
     private final SessionRows rows;
-    private final Outbox outbox;
+    private final SessionOutbox outbox;
     private final LongSupplier numbers;
     private final LongToIntFunction nodeOfOwner;
 
     /** @param numbers rise, and never repeat */
-    SessionRules(SessionRows rows, Outbox outbox, LongSupplier numbers, LongToIntFunction nodeOfOwner) {
+    SessionRules(SessionRows rows, SessionOutbox outbox, LongSupplier numbers, LongToIntFunction nodeOfOwner) {
         this.rows = rows;
         this.outbox = outbox;
         this.numbers = numbers;

@@ -49,7 +49,7 @@ public final class SessionTable implements ReplicatedTable {
     private static final byte MESSAGE = 2;
 
     final SessionRows rows = new SessionRows();
-    final Outbox outbox = new Outbox();
+    final SessionOutbox outbox = new SessionOutbox();
 
     private final NavigableMap<Long, SessionOwnerRow> owners = new TreeMap<>();
     private final SessionRules rules = new SessionRules(rows, outbox, this::nextNumber, this::nodeOf);

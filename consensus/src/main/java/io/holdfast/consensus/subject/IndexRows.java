@@ -15,7 +15,7 @@ import java.util.List;
  *
  * <pre>
  * key                                                        value
- * group id, 0                                                {@link Coverage}
+ * group id, 0                                                {@link IndexCoverage}
  * group id, generation, subject, 0, 0, int64 last offset     for each earlier offset, its distance to the next one, as a varint
  * </pre>
  *

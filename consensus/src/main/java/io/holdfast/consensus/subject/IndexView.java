@@ -15,11 +15,11 @@ final class IndexView implements AutoCloseable {
     private static final long[] NONE = {};
 
     private final DerivedTable.Cursor rows;
-    private final Coverage coverage;
+    private final IndexCoverage coverage;
     private final byte[] prefix;
     private int steps;
 
-    private IndexView(DerivedTable.Cursor rows, GroupId group, Coverage coverage) {
+    private IndexView(DerivedTable.Cursor rows, GroupId group, IndexCoverage coverage) {
         this.rows = rows;
         this.coverage = coverage;
         this.prefix = IndexRows.prefix(group, coverage.generation());
@@ -31,14 +31,14 @@ final class IndexView implements AutoCloseable {
         try {
             byte[] key = IndexRows.coverageKey(group);
             boolean exists = rows.seek(key) && Arrays.equals(rows.key(), key);
-            return new IndexView(rows, group, exists ? Coverage.decode(rows.value()) : Coverage.empty(1, 0));
+            return new IndexView(rows, group, exists ? IndexCoverage.decode(rows.value()) : IndexCoverage.empty(1, 0));
         } catch (IOException | RuntimeException e) {
             rows.close();
             throw e;
         }
     }
 
-    Coverage coverage() {
+    IndexCoverage coverage() {
         return coverage;
     }
 

@@ -35,9 +35,9 @@ final class IndexWriter {
     private final long createdNanos;
     private long rebuiltNanos;
     /** Null until the stored rows are known to belong to this log. */
-    private @Nullable Coverage serving;
+    private @Nullable IndexCoverage serving;
 
-    private @Nullable Coverage building;
+    private @Nullable IndexCoverage building;
 
     IndexWriter(DerivedTable table, GroupId group, IndexSource source, long nowNanos) {
         this.table = table;
@@ -63,20 +63,20 @@ final class IndexWriter {
      * @return whether more work waits
      */
     boolean step(long nowNanos, boolean mayGrow) throws IOException {
-        Coverage before = serving == null ? verified(nowNanos) : serving;
+        IndexCoverage before = serving == null ? verified(nowNanos) : serving;
         if (before == null) {
             return false;
         }
         long stable = source.stableOffset();
-        Coverage current = mayGrow ? extended(before, stable, true) : before;
+        IndexCoverage current = mayGrow ? extended(before, stable, true) : before;
         serving = current;
         boolean isBehind = current.until() > before.until() && current.until() < stable;
         return rebuild(current, nowNanos, mayGrow) || isBehind;
     }
 
     /** The stored coverage, or an empty one if its rows are of another log. Null if that is not known yet. */
-    private @Nullable Coverage verified(long nowNanos) throws IOException {
-        Coverage stored;
+    private @Nullable IndexCoverage verified(long nowNanos) throws IOException {
+        IndexCoverage stored;
         try (IndexView view = IndexView.of(table, group)) {
             stored = view.coverage();
         }
@@ -89,25 +89,25 @@ final class IndexWriter {
             return stored;
         }
         table.deletePrefix(group.bytes());
-        return Coverage.empty(1, source.startOffset());
+        return IndexCoverage.empty(1, source.startOffset());
     }
 
-    private boolean hasLastRecord(Coverage stored) throws IOException {
+    private boolean hasLastRecord(IndexCoverage stored) throws IOException {
         return stored.lastOffset() >= 0
                 && source.look(stored.lastOffset(), stored.lastOffset() + 1, 1).batches().stream()
                         .anyMatch(batch -> batch.appendMs() == stored.lastAppendMs());
     }
 
-    private boolean rebuild(Coverage current, long nowNanos, boolean mayGrow) throws IOException {
-        Coverage before = building;
+    private boolean rebuild(IndexCoverage current, long nowNanos, boolean mayGrow) throws IOException {
+        IndexCoverage before = building;
         if (before == null) {
             if (nowNanos - rebuiltNanos < BETWEEN_REBUILDS.toNanos() || !isMostlyRemoved(current)) {
                 return false;
             }
             table.deletePrefix(IndexRows.prefix(group, current.otherGeneration()));
-            before = Coverage.empty(current.otherGeneration(), source.startOffset());
+            before = IndexCoverage.empty(current.otherGeneration(), source.startOffset());
         }
-        Coverage next = mayGrow ? extended(before, current.until(), false) : before;
+        IndexCoverage next = mayGrow ? extended(before, current.until(), false) : before;
         building = next;
         if (next.until() < current.until()) {
             return next.until() > before.until();
@@ -120,7 +120,7 @@ final class IndexWriter {
         return false;
     }
 
-    private boolean isMostlyRemoved(Coverage current) {
+    private boolean isMostlyRemoved(IndexCoverage current) {
         long start = source.startOffset();
         return current.lastOffset() >= 0
                 && ((start > current.oldest() && start - current.oldest() >= current.until() - start)
@@ -128,7 +128,7 @@ final class IndexWriter {
     }
 
     /** Indexes the next records, in one update. */
-    private Coverage extended(Coverage covered, long until, boolean isServing) throws IOException {
+    private IndexCoverage extended(IndexCoverage covered, long until, boolean isServing) throws IOException {
         Records found = new Records(covered);
         long at = covered.until();
         while (at < until && found.count < STEP_RECORDS && found.batchBytes < STEP_BYTES) {
@@ -141,7 +141,7 @@ final class IndexWriter {
         if (at == covered.until()) {
             return covered;
         }
-        Coverage next = new Coverage(
+        IndexCoverage next = new IndexCoverage(
                 covered.generation(),
                 covered.oldest(),
                 Math.max(covered.from(), source.startOffset()), // after the reads, which skip trimmed records
@@ -162,7 +162,7 @@ final class IndexWriter {
         private long lastOffset;
         private long lastAppendMs;
 
-        Records(Coverage before) {
+        Records(IndexCoverage before) {
             lastOffset = before.lastOffset();
             lastAppendMs = before.lastAppendMs();
         }

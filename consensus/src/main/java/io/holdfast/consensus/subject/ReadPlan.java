@@ -53,7 +53,7 @@ record ReadPlan(long from, long until, long @Nullable [] offsets, boolean isLast
     /** @param until where the reader stops. The search may cost as much as a scan up to there */
     static ReadPlan of(IndexView index, List<SubjectFilter> filters, long from, long until, SearchLimits limits)
             throws IOException {
-        Coverage covered = index.coverage();
+        IndexCoverage covered = index.coverage();
         if (from < covered.from() || from >= covered.until()) {
             return new ReadPlan(from, from, null, false);
         }

@@ -102,10 +102,14 @@ public final class ReplicaSubjects implements ReplicaComponent {
      * @param bytesMax of all records; a single one may exceed it
      * @param getsIndex whether the topic lists subjects, so that it helps to wait for the index
      */
-    public LastValues.Page lastValues(
-            SubjectSelection selection, LastValues.Position from, int recordsMax, long bytesMax, boolean getsIndex) {
-        Supplier<LastValues> search =
-                () -> new LastValues(log, limits, selection, from, recordsMax, bytesMax, getsIndex);
+    public LastValueSearch.Page lastValues(
+            SubjectSelection selection,
+            LastValueSearch.Position from,
+            int recordsMax,
+            long bytesMax,
+            boolean getsIndex) {
+        Supplier<LastValueSearch> search =
+                () -> new LastValueSearch(log, limits, selection, from, recordsMax, bytesMax, getsIndex);
         ReplicaIndex rows = index;
         if (rows == null) {
             return search.get().byScan();

@@ -2,9 +2,9 @@ package io.holdfast.consensus.transaction;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.PartitionTransactions;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
-import io.holdfast.consensus.component.Transactions;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.EndedTransactionRow;
 import io.holdfast.internal.v1.OpenTransactionRow;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A transaction is open here from its first write until its end is applied. The log has no marker records: a commit forgets the offsets,
  * and an abort has them removed from the log.
  */
-public final class OpenTransactions implements ReplicatedTable, Transactions {
+public final class OpenTransactions implements ReplicatedTable, PartitionTransactions {
     public static final TableType<OpenTransactions> TYPE = new TableType<>(6, OpenTransactions::load);
 
     private static final int TRANSACTION_HEAP_BYTES = 200;

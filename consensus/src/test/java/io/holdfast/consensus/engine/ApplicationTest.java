@@ -47,7 +47,7 @@ class ApplicationTest {
                     log,
                     new Proposals(Runnable::run),
                     queue,
-                    new SmallPortions(() -> 0, new AtomicInteger()),
+                    new InlineApplier(() -> 0, new AtomicInteger()),
                     () -> touched.add(this));
         }
     }

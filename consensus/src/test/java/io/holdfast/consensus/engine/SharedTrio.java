@@ -67,7 +67,7 @@ final class SharedTrio implements Closeable {
                         throw new AssertionError("the journal failed", failure);
                     });
             SharedHosts shared =
-                    new SharedHosts(setup, new JournalFolders(journals()), new LoopChoice(loops, () -> true));
+                    new SharedHosts(setup, new JournalFolders(journals()), new LoopAssignment(loops, () -> true));
             for (GroupId group : groups) {
                 Map<Integer, TextMachine.Disk> others = new ConcurrentHashMap<>();
                 nodes.forEach(node -> others.put(node.peer.nodeId(), node.disks.get(group)));

@@ -289,7 +289,7 @@ final class FakePartition implements QueuePartition {
                     .filter(offset -> matches.test(offset) && keys.get((int) offset) != null)
                     .limit(max)
                     .toArray();
-            return new Matches(from, found.length == max ? found[max - 1] + 1 : end, found);
+            return new MatchingOffsets(from, found.length == max ? found[max - 1] + 1 : end, found);
         };
     }
 

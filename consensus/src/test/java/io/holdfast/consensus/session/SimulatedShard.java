@@ -23,7 +23,7 @@ import java.util.function.Function;
  */
 final class SimulatedShard {
     private final SessionWorld world;
-    private final Destinations destinations;
+    private final OutboxTargets destinations;
     private final List<Member> members = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
     private final List<Leader> leaders = new ArrayList<>();
@@ -50,7 +50,7 @@ final class SimulatedShard {
         }
     }
 
-    SimulatedShard(SessionWorld world, Destinations destinations, StateTables tables, long seed) throws IOException {
+    SimulatedShard(SessionWorld world, OutboxTargets destinations, StateTables tables, long seed) throws IOException {
         this.world = world;
         this.destinations = destinations;
         for (int i = 0; i < 3; i++) {
@@ -134,7 +134,7 @@ final class SimulatedShard {
             this.table = member.stored.table();
             this.term = term;
             coordinator = new SessionCoordinator(
-                    new Sending.Parts(this, destinations, task -> world.within(1, task), world.timer));
+                    new ShipmentSender.Parts(this, destinations, task -> world.within(1, task), world.timer));
         }
 
         @Override

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A topic of two partitions behind a faulty network. It can be full, refuses the values that end with "!", and can change its keys. */
-final class SimulatedTopic implements Destinations {
+final class SimulatedTopic implements OutboxTargets {
     /** The values of each subject, in the order of their appends. */
     final ListMultimap<String, String> stored = ArrayListMultimap.create();
 

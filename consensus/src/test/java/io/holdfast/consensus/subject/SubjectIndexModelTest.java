@@ -180,10 +180,10 @@ class SubjectIndexModelTest {
         SubjectSelection selection = selection();
         long asOf = random.nextBoolean() ? replica.stable : random.nextLong(replica.stable + 1);
         List<Long> found = new ArrayList<>();
-        for (LastValues.Position at = LastValues.Position.first(asOf, null); at != null; ) {
+        for (LastValueSearch.Position at = LastValueSearch.Position.first(asOf, null); at != null; ) {
             ReplicaSubjects asked = random.nextInt(5) == 0 ? new ReplicaSubjects(replica) : replica.subjects();
             int recordsMax = 1 + random.nextInt(30);
-            LastValues.Page page = asked.lastValues(selection, at, recordsMax, 1 + random.nextInt(4_000), true);
+            LastValueSearch.Page page = asked.lastValues(selection, at, recordsMax, 1 + random.nextInt(4_000), true);
             assertThat(page.records()).hasSizeLessThanOrEqualTo(recordsMax);
             page.records().forEach(record -> found.add(record.offset()));
             at = page.next();

@@ -178,7 +178,8 @@ class SubjectIndexTest {
 
     private List<FoundRecord> lastValues(String filter, boolean getsIndex) {
         return replica.subjects()
-                .lastValues(selection(filter), LastValues.Position.first(replica.end, null), 1_000, 1 << 20, getsIndex)
+                .lastValues(
+                        selection(filter), LastValueSearch.Position.first(replica.end, null), 1_000, 1 << 20, getsIndex)
                 .records();
     }
 

@@ -21,14 +21,14 @@ final class EngineWatch implements AutoCloseable {
     private final DiskFacts disk;
     private final RecentWrites writes = new RecentWrites();
     private final MoveWatch move = new MoveWatch();
-    private final RatisStrain strain;
+    private final RatisOverload strain;
     private final RepeatedTask sampling;
 
     EngineWatch(NodeContext node, DiskFacts disk) {
         this.state = node.state();
         this.config = node.config();
         this.disk = disk;
-        this.strain = new RatisStrain(config.openMax());
+        this.strain = new RatisOverload(config.openMax());
         MetricRegistry registry = node.metrics().registry();
         registry.register(
                 "holdfast.partitions.ratis", (Gauge<Integer>) () -> replicasOn(PartitionEngine.PARTITION_ENGINE_RATIS));
@@ -36,7 +36,7 @@ final class EngineWatch implements AutoCloseable {
                 () -> replicasOn(PartitionEngine.PARTITION_ENGINE_SHARED));
         registry.register(
                 "holdfast.ratis.outgrown", (Gauge<Integer>) () -> outgrown().isEmpty() ? 0 : 1);
-        sampling = new RepeatedTask(this::sample, RatisStrain.SAMPLE_EVERY.toMillis(), node.executor(), node.timer());
+        sampling = new RepeatedTask(this::sample, RatisOverload.SAMPLE_EVERY.toMillis(), node.executor(), node.timer());
     }
 
     private void sample() {
@@ -48,7 +48,7 @@ final class EngineWatch implements AutoCloseable {
             waiting += replica.entries().awaitsTurn() ? 1 : 0;
         }
         writes.sample(highWatermarks, now);
-        strain.add(new RatisStrain.Sample(state.openOnRatis(), writes.count(now), waiting));
+        strain.add(new RatisOverload.Sample(state.openOnRatis(), writes.count(now), waiting));
         move.observe(EngineProgress.of(state), now);
     }
 

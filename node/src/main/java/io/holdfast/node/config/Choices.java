@@ -11,13 +11,13 @@ public final class Choices {
 
     /** A hyphen, an underscore and a space in a name are the same. */
     public static <T> T of(String text, List<T> choices, Function<T, String> name) {
-        String wanted = folded(Typed.clean(text));
+        String wanted = folded(ValueParsing.clean(text));
         for (T choice : choices) {
             if (folded(name.apply(choice)).equals(wanted)) {
                 return choice;
             }
         }
-        throw Typed.wrong(
+        throw ValueParsing.wrong(
                 text,
                 "is not one of "
                         + choices.stream()
@@ -36,10 +36,10 @@ public final class Choices {
     }
 
     public static boolean isTrue(String text) {
-        return switch (folded(Typed.clean(text))) {
+        return switch (folded(ValueParsing.clean(text))) {
             case "true", "yes", "y", "on", "1" -> true;
             case "false", "no", "n", "off", "0" -> false;
-            default -> throw Typed.wrong(text, "is neither true nor false");
+            default -> throw ValueParsing.wrong(text, "is neither true nor false");
         };
     }
 }

@@ -18,17 +18,17 @@ public final class Numbers {
 
     /** Reads 1000, 1_000 and 0x3e8. Zeros in front have no meaning. */
     public static long whole(String text, long min, long max) {
-        String clean = Typed.clean(text);
+        String clean = ValueParsing.clean(text);
         String wanted = "is not a whole number from " + min + " to " + max;
         Matcher parts = WHOLE.matcher(clean);
         if (!parts.matches()) {
-            throw Typed.wrong(text, wanted + (GROUPED.matcher(clean).matches() ? ": write only digits" : ""));
+            throw ValueParsing.wrong(text, wanted + (GROUPED.matcher(clean).matches() ? ": write only digits" : ""));
         }
         BigInteger number = parts.group(2) != null
                 ? number(parts, 2, 16)
                 : parts.group(3) != null ? number(parts, 3, 2) : number(parts, 4, 10);
         if (number.bitLength() >= Long.SIZE || number.longValue() < min || number.longValue() > max) {
-            throw Typed.wrong(text, wanted);
+            throw ValueParsing.wrong(text, wanted);
         }
         return number.longValue();
     }
@@ -49,7 +49,7 @@ public final class Numbers {
     /** Refuses an amount such as 1.500, which is a thousand times more in many countries. */
     static void checkNotGrouped(String amount, String text) {
         if (GROUPED.matcher(amount).matches()) {
-            throw Typed.wrong(
+            throw ValueParsing.wrong(
                     text, "is ambiguous: write " + amount.replace(".", "") + ", or " + amount + "0 for a fraction");
         }
     }

@@ -41,11 +41,11 @@ public final class Times {
             }
             local = at(date, parts);
         } catch (DateTimeException e) {
-            throw Typed.wrong(text, "is not a time: " + e.getMessage());
+            throw ValueParsing.wrong(text, "is not a time: " + e.getMessage());
         }
         List<ZoneOffset> offsets = used.getRules().getValidOffsets(local);
         if (offsets.size() != 1) {
-            throw Typed.wrong(
+            throw ValueParsing.wrong(
                     text,
                     (offsets.isEmpty() ? "does not exist" : "exists twice") + " in " + used
                             + ", because the clocks change: add an offset, such as "
@@ -59,9 +59,10 @@ public final class Times {
     }
 
     private static Matcher parts(String text) {
-        Matcher parts = TIME.matcher(Typed.clean(text));
+        Matcher parts = TIME.matcher(ValueParsing.clean(text));
         if (!parts.matches()) {
-            throw Typed.wrong(text, "is not a time such as 2026-01-31, 2026-01-31 12:00 or 2026-01-31T12:00:00Z");
+            throw ValueParsing.wrong(
+                    text, "is not a time such as 2026-01-31, 2026-01-31 12:00 or 2026-01-31T12:00:00Z");
         }
         return parts;
     }
@@ -85,7 +86,7 @@ public final class Times {
 
     /** Reads UTC, +01:00 and Europe/Berlin. Refuses abbreviations such as CST, which have several meanings. */
     public static ZoneId zone(String text) {
-        String name = Typed.clean(text).toUpperCase(Locale.ROOT);
+        String name = ValueParsing.clean(text).toUpperCase(Locale.ROOT);
         String cause = "is not a time zone such as UTC, +01:00 or Europe/Berlin";
         try {
             return ZoneId.of(
@@ -94,9 +95,9 @@ public final class Times {
                             : ZoneId.getAvailableZoneIds().stream()
                                     .filter(id -> id.contains("/") && id.equalsIgnoreCase(name))
                                     .findFirst()
-                                    .orElseThrow(() -> Typed.wrong(text, cause)));
+                                    .orElseThrow(() -> ValueParsing.wrong(text, cause)));
         } catch (DateTimeException e) {
-            throw Typed.wrong(text, cause);
+            throw ValueParsing.wrong(text, cause);
         }
     }
 }

@@ -37,21 +37,21 @@ public final class Units {
     }
 
     private static Duration duration(String text, Duration max) {
-        String clean = Typed.clean(text);
+        String clean = ValueParsing.clean(text);
         BigDecimal millis =
                 clean.equals("0") ? BigDecimal.ZERO : clean.startsWith("P") ? isoMillis(clean) : sumOfParts(clean);
         if (millis.compareTo(BigDecimal.valueOf(max.toMillis())) > 0) {
-            throw Typed.wrong(text, "is too long: at most " + max.toDays() + "d");
+            throw ValueParsing.wrong(text, "is too long: at most " + max.toDays() + "d");
         }
         if (millis.stripTrailingZeros().scale() > 0) {
-            throw Typed.wrong(text, "is not a whole number of milliseconds");
+            throw ValueParsing.wrong(text, "is not a whole number of milliseconds");
         }
         return Duration.ofMillis(millis.longValueExact());
     }
 
     private static BigDecimal isoMillis(String text) {
         if (text.contains("-")) {
-            throw Typed.wrong(text, NO_DURATION);
+            throw ValueParsing.wrong(text, NO_DURATION);
         }
         try {
             Duration duration = Duration.parse(text);
@@ -59,7 +59,7 @@ public final class Units {
                     .add(BigDecimal.valueOf(duration.getNano(), 9))
                     .movePointRight(3);
         } catch (DateTimeParseException e) {
-            throw Typed.wrong(text, NO_DURATION);
+            throw ValueParsing.wrong(text, NO_DURATION);
         }
     }
 
@@ -69,11 +69,11 @@ public final class Units {
         Matcher part = DURATION_PART.matcher(text);
         do {
             if (!part.lookingAt()) {
-                throw Typed.wrong(text, NO_DURATION);
+                throw ValueParsing.wrong(text, NO_DURATION);
             }
             long unit = unitMillis(part.group(2), text);
             if (unit >= unitBefore) {
-                throw Typed.wrong(text, "is not a duration: write each unit once, the largest first");
+                throw ValueParsing.wrong(text, "is not a duration: write each unit once, the largest first");
             }
             if (unit != SECOND_MS) { // the API writes 1.500s
                 Numbers.checkNotGrouped(part.group(1), text);
@@ -86,7 +86,7 @@ public final class Units {
 
     private static long unitMillis(String unit, String text) {
         if (unit.equals("M")) {
-            throw Typed.wrong(text, "is ambiguous: write m for minutes, or days for months, such as 180d");
+            throw ValueParsing.wrong(text, "is ambiguous: write m for minutes, or days for months, such as 180d");
         }
         return switch (unit.toLowerCase(Locale.ROOT)) {
             case "ms", "msec", "millis", "millisecond", "milliseconds" -> 1;
@@ -97,29 +97,29 @@ public final class Units {
             case "d", "day", "days" -> Duration.ofDays(1).toMillis();
             case "w", "wk", "week", "weeks" -> Duration.ofDays(7).toMillis();
             case "mo", "mon", "month", "months", "y", "yr", "year", "years" ->
-                throw Typed.wrong(text, "has no fixed length: write days, such as 30d or 365d");
-            default -> throw Typed.wrong(text, NO_DURATION);
+                throw ValueParsing.wrong(text, "has no fixed length: write days, such as 30d or 365d");
+            default -> throw ValueParsing.wrong(text, NO_DURATION);
         };
     }
 
     /** Reads 512, 10MB (powers of 1000), and 1.5GiB or 1Gi (powers of 1024). Drops a fraction of a byte. */
     public static long bytes(String text) {
-        String clean = Typed.clean(text);
+        String clean = ValueParsing.clean(text);
         if (Numbers.isWhole(clean)) {
             return Numbers.whole(clean, 0, Long.MAX_VALUE);
         }
         Matcher size = SIZE.matcher(clean);
         if (!size.matches()) {
-            throw Typed.wrong(text, "is not a size such as 512, 64KiB, 10MB or 1.5GiB");
+            throw ValueParsing.wrong(text, "is not a size such as 512, 64KiB, 10MB or 1.5GiB");
         }
         Numbers.checkNotGrouped(size.group(1), text);
         BigDecimal exact = Numbers.amount(size.group(1)).multiply(unitBytes(size, text));
         BigInteger bytes = exact.toBigInteger();
         if (bytes.bitLength() >= Long.SIZE) {
-            throw Typed.wrong(text, "is too large: at most " + Long.MAX_VALUE + " bytes");
+            throw ValueParsing.wrong(text, "is too large: at most " + Long.MAX_VALUE + " bytes");
         }
         if (bytes.signum() != exact.signum()) { // 0 often means no limit
-            throw Typed.wrong(text, "is less than a byte");
+            throw ValueParsing.wrong(text, "is less than a byte");
         }
         return bytes.longValue();
     }
@@ -133,7 +133,7 @@ public final class Units {
         boolean mayBeBits = size.group(4).equals("b") && size.group(2).equals(prefix);
         if (!isBinary && (size.group(4).isEmpty() || mayBeBits)) {
             String start = size.group(1) + prefix;
-            throw Typed.wrong(
+            throw ValueParsing.wrong(
                     text, "is ambiguous: write " + start + "B (bytes in powers of 1000) or " + start + "iB (of 1024)");
         }
         return BigDecimal.valueOf(isBinary ? 1024 : 1000).pow(SIZE_PREFIXES.indexOf(prefix) + 1);

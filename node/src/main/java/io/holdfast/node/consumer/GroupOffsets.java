@@ -148,8 +148,8 @@ public final class GroupOffsets {
     }
 
     /** The subscription of a member that may be in the group. Nothing is stored yet. */
-    public OutsideSubscription subscription(RequestContext context, String group, Supplier<Set<String>> topics) {
-        return new OutsideSubscription(
+    public GatewaySubscription subscription(RequestContext context, String group, Supplier<Set<String>> topics) {
+        return new GatewaySubscription(
                 state,
                 topics,
                 topic -> access.mayRead(context, topic),

@@ -13,12 +13,12 @@ import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UploadMemory;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.holdfast.node.request.UserConnections;
-import io.holdfast.node.response.Outlet;
-import io.holdfast.node.response.Recipient;
+import io.holdfast.node.response.ResponseAccount;
 import io.holdfast.node.response.ResponseBudget;
+import io.holdfast.node.response.ResponseSink;
 import io.holdfast.node.response.ResponseSlot;
 import io.holdfast.node.server.BoundedServerChannel;
-import io.holdfast.node.server.SocketOutlet;
+import io.holdfast.node.server.SocketSink;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -34,8 +34,8 @@ public final class ClientSocket {
     private static final int SMALL_READ_BYTES = 16 << 10;
 
     private final Channel channel;
-    private final SocketOutlet outlet;
-    private final Recipient recipient;
+    private final SocketSink outlet;
+    private final ResponseAccount recipient;
     private final Supplier<PendingResponse> jsonResponse = Suppliers.memoize(this::newJsonResponse);
     private final UserConnections.Connection counted;
     private final InboundMemory memory;
@@ -45,7 +45,7 @@ public final class ClientSocket {
 
     public ClientSocket(Channel channel, UserConnections users, InboundMemory memory, ResponseBudget responses) {
         this.channel = channel;
-        this.outlet = new SocketOutlet(channel);
+        this.outlet = new SocketSink(channel);
         channel.pipeline().addFirst(outlet);
         this.counted = users.opened();
         int port = channel.localAddress() instanceof InetSocketAddress own ? own.getPort() : 0;
@@ -83,11 +83,11 @@ public final class ClientSocket {
         return outlet.measure();
     }
 
-    Recipient recipient() {
+    ResponseAccount recipient() {
         return recipient;
     }
 
-    public Outlet outlet() {
+    public ResponseSink outlet() {
         return outlet;
     }
 

@@ -4,7 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
-import io.holdfast.node.subject.live.Backlog;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -88,9 +88,9 @@ public final class CommandConnection {
     CommandConnection(
             ClientSocket socket,
             CommandGateway gateway,
-            @Nullable WebSocketUse overWebSocket,
+            @Nullable WebSocketBinding overWebSocket,
             Logins logins,
-            Function<Runnable, Backlog> backlogs,
+            Function<Runnable, SubscriberBacklog> backlogs,
             SocketMemory sockets,
             ConsumerConnections consumers,
             Executor executor) {
@@ -145,9 +145,9 @@ public final class CommandConnection {
         return socket.context(login.caller());
     }
 
-    /** For a protocol in which the server speaks first, also before TLS: see {@link Greeting}. Only in {@link Protocol#opened}. */
+    /** For a protocol in which the server speaks first, also before TLS: see {@link ServerGreeting}. Only in {@link Protocol#opened}. */
     public void greet(byte[] bytes) {
-        Greeting.send(channel, bytes);
+        ServerGreeting.send(channel, bytes);
     }
 
     /**

@@ -8,7 +8,7 @@ public non-sealed interface CommandGateway extends Gateway {
     CommandConnection.Protocol connected(CommandConnection connection);
 
     /** Null if the HTTP port does not serve this gateway. */
-    default @Nullable WebSocketUse webSocket() {
+    default @Nullable WebSocketBinding webSocket() {
         return null;
     }
 }

@@ -5,7 +5,7 @@ import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.log.BatchWriter;
-import io.holdfast.node.request.LargeWork;
+import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.router.Router;
@@ -16,7 +16,7 @@ import io.holdfast.protocols.kafka.GatewaySettings;
 import io.holdfast.protocols.kafka.GatewayUsers;
 import io.holdfast.protocols.kafka.LedPartitions;
 import io.holdfast.protocols.kafka.MemberMemory;
-import io.holdfast.protocols.mqtt.session.Sessions;
+import io.holdfast.protocols.mqtt.session.ClientSessions;
 import io.holdfast.protocols.pubsub.project.GatewayProjects;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
 import java.util.concurrent.Executor;
@@ -40,7 +40,7 @@ public final class GatewayContext {
     private final GatewaySettings settings;
     private final Router router;
     private final BrokerSession.Opener broker;
-    private final Sessions sessions;
+    private final ClientSessions sessions;
     private final BatchWriter batches;
 
     public GatewayContext(
@@ -49,7 +49,7 @@ public final class GatewayContext {
             ConsumerGroupServices consumerGroups,
             Router router,
             BrokerSession.Opener broker,
-            Sessions sessions,
+            ClientSessions sessions,
             BatchWriter batches) {
         this.node = node;
         this.contentMemory = new ContentMemory(node.memory().share(MemoryUse.UNCOMMITTED));
@@ -122,7 +122,7 @@ public final class GatewayContext {
     }
 
     /** Sessions that can outlive their connections. */
-    public Sessions sessions() {
+    public ClientSessions sessions() {
         return sessions;
     }
 
@@ -140,8 +140,8 @@ public final class GatewayContext {
     }
 
     /** Converts one large request or response at a time. */
-    public LargeWork newConversions() {
-        return new LargeWork(
+    public LargeMessageLimiter newConversions() {
+        return new LargeMessageLimiter(
                 config().limits().readBytesMax(),
                 1,
                 config().limits().nodeBytesInFlightMax(),

@@ -89,7 +89,7 @@ public final class GatewayPort implements Closeable {
         if (tls != null) {
             channel.pipeline()
                     .addLast(acceptsPlaintext ? new OptionalSslHandler(tls) : tls.newHandler(channel.alloc()))
-                    .addLast(new ExpiryCheck(tls));
+                    .addLast(new CertificateExpiryCheck(tls));
         }
     }
 

@@ -4,9 +4,9 @@ import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.EventLoops;
 import io.holdfast.node.subject.live.FanoutMemory;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a {@link CommandConnection} sends, in order. Threads copy their frames into its buffers. The event loop writes all of them at once,
- * after the reads that it is busy with. Messages count for the connection's {@link Backlog}, and are dropped if that is full. Answers to
+ * after the reads that it is busy with. Messages count for the connection's {@link SubscriberBacklog}, and are dropped if that is full. Answers to
  * commands are never dropped: the connection stops reading instead. Deliveries from queues are never dropped either: their queues wait for
  * {@link #whenRoom}, and the connection still reads acknowledgements.
  *
@@ -50,7 +50,7 @@ public final class OutgoingBytes {
 
     private final Channel channel;
     private final @Nullable WebSocketFrames webSocket;
-    private final Backlog backlog;
+    private final SubscriberBacklog backlog;
     private final SocketMemory.Account memory;
     private final Runnable onFewAnswers;
     private final Runnable send = this::send;
@@ -87,7 +87,7 @@ public final class OutgoingBytes {
     OutgoingBytes(
             Channel channel,
             @Nullable WebSocketFrames webSocket,
-            Function<Runnable, Backlog> backlogs,
+            Function<Runnable, SubscriberBacklog> backlogs,
             SocketMemory sockets,
             Runnable onFewAnswers) {
         this.channel = channel;
@@ -98,7 +98,7 @@ public final class OutgoingBytes {
         this.onFewAnswers = onFewAnswers;
     }
 
-    public Backlog backlog() {
+    public SubscriberBacklog backlog() {
         return backlog;
     }
 

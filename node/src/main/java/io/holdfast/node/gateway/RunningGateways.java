@@ -54,7 +54,8 @@ public final class RunningGateways implements Closeable {
         }
     }
 
-    private CommandConnection connect(CommandGateway gateway, ClientSocket socket, @Nullable WebSocketUse webSocket) {
+    private CommandConnection connect(
+            CommandGateway gateway, ClientSocket socket, @Nullable WebSocketBinding webSocket) {
         return new CommandConnection(
                 socket,
                 gateway,
@@ -71,7 +72,7 @@ public final class RunningGateways implements Closeable {
         List<WebSocketGateway> served = new ArrayList<>();
         for (Gateway gateway : gateways) {
             if (gateway instanceof CommandGateway commands && commands.webSocket() != null) {
-                WebSocketUse use = Objects.requireNonNull(commands.webSocket());
+                WebSocketBinding use = Objects.requireNonNull(commands.webSocket());
                 served.add(new WebSocketGateway(
                         use, socket -> connect(commands, socket, use).open()));
             }

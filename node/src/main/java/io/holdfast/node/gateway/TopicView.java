@@ -4,7 +4,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.LeaderEpochs;
-import io.holdfast.node.log.follow.Follower;
+import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.v1.TopicConfig;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class TopicView {
     }
 
     /** Null if the partition has taken no keys from another one, or does not exist. */
-    public Follower.@Nullable Parent parent(int partition) {
-        return Follower.Parent.of(row, partition);
+    public LogFollower.@Nullable Parent parent(int partition) {
+        return LogFollower.Parent.of(row, partition);
     }
 }

@@ -55,7 +55,7 @@ final class WebSocketFrames extends ByteToMessageDecoder {
      * @param pongs sends a frame after the message that is being written
      * @param onClose runs after the last payload was passed on, if the client closes or breaks the rules
      */
-    WebSocketFrames(WebSocketUse use, Consumer<byte[]> pongs, Runnable onClose) {
+    WebSocketFrames(WebSocketBinding use, Consumer<byte[]> pongs, Runnable onClose) {
         this.pongs = pongs;
         this.isText = use.isText();
         this.onClose = onClose;

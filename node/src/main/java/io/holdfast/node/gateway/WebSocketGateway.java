@@ -7,4 +7,4 @@ import java.util.function.Consumer;
  *
  * @param serve takes over a connection whose handshake is answered, and whose pipeline has no handlers of HTTP left. On its event loop
  */
-public record WebSocketGateway(WebSocketUse use, Consumer<ClientSocket> serve) {}
+public record WebSocketGateway(WebSocketBinding use, Consumer<ClientSocket> serve) {}

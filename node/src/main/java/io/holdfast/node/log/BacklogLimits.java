@@ -5,7 +5,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
-import io.holdfast.consensus.queue.Admission;
+import io.holdfast.consensus.queue.BacklogAdmission;
 import io.holdfast.consensus.queue.BacklogPolicy;
 import io.holdfast.consensus.queue.ValueBytes;
 import io.holdfast.internal.v1.GroupRow;
@@ -15,20 +15,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a batch through the {@link Admission} of its partition, if a queue group of the topic refuses records beyond a limit. */
+/** Takes a batch through the {@link BacklogAdmission} of its partition, if a queue group of the topic refuses records beyond a limit. */
 final class BacklogLimits {
     private BacklogLimits() {}
 
     /** @param appends one for each part of the batch */
     static CompletableFuture<AppendResult> append(
             MetadataImage image, PartitionReplica replica, List<RecordBatch> parts, List<BatchAppend> appends) {
-        List<Admission.Group> groups = new ArrayList<>();
+        List<BacklogAdmission.Group> groups = new ArrayList<>();
         boolean limitsBytes = false;
         for (GroupRow group :
                 image.groups().withBacklogRules(replica.group().group().topicId())) {
             BacklogPolicy policy = BacklogPolicy.of(group.getConfig());
             if (policy.limitsAppends()) {
-                groups.add(new Admission.Group(group.getGroupId(), group.getName()));
+                groups.add(new BacklogAdmission.Group(group.getGroupId(), group.getName()));
                 limitsBytes |= policy.limitsBytes();
             }
         }
@@ -36,7 +36,7 @@ final class BacklogLimits {
             return replica.writes().append(appends);
         }
         int records = parts.stream().mapToInt(RecordBatch::recordCount).sum();
-        Admission.Batch batch = new Admission.Batch(
+        BacklogAdmission.Batch batch = new BacklogAdmission.Batch(
                 records,
                 limitsBytes ? valueBytes(parts) : 0,
                 BatchAppend.bytes(appends),

@@ -6,7 +6,7 @@ import com.google.common.util.concurrent.Striped;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.v1.StoredRecord;
 import java.time.Duration;
 import java.util.List;
@@ -36,9 +36,14 @@ final class LargeRecords {
      * Runs a read, and gets the memory for its first record, which may exceed the grant.
      *
      * @param start equal for reads of the partition that begin with the same record
-     * @throws io.holdfast.consensus.Refusal as {@link Grant#need}
+     * @throws io.holdfast.consensus.Refusal as {@link MemoryGrant#need}
      */
-    <R> R read(GroupId group, Object start, Grant grant, Supplier<R> read, Function<R, List<StoredRecord>> recordsOf) {
+    <R> R read(
+            GroupId group,
+            Object start,
+            MemoryGrant grant,
+            Supplier<R> read,
+            Function<R, List<StoredRecord>> recordsOf) {
         Object key = List.of(group, start);
         TopicRow topic = node.state().image().topic(group.topicId());
         if (topic == null
@@ -55,7 +60,7 @@ final class LargeRecords {
         }
     }
 
-    private <R> R readOnce(Object key, Grant grant, Supplier<R> read, Function<R, List<StoredRecord>> recordsOf) {
+    private <R> R readOnce(Object key, MemoryGrant grant, Supplier<R> read, Function<R, List<StoredRecord>> recordsOf) {
         Integer known = sizes.getIfPresent(key);
         if (known != null) {
             grant.need(known);

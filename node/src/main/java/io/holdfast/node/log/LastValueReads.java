@@ -4,8 +4,8 @@ import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.subject.FoundRecord;
-import io.holdfast.consensus.subject.LastValues;
-import io.holdfast.consensus.subject.LastValues.Position;
+import io.holdfast.consensus.subject.LastValueSearch;
+import io.holdfast.consensus.subject.LastValueSearch.Position;
 import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.Headers;
@@ -82,7 +82,7 @@ final class LastValueReads {
             long bytesMax) {
         int recordsMax = Page.size(Math.max(0, request.getPageSize()));
         TopicRow topic = node.state().image().topic(group.topicId());
-        LastValues.Page page = replica.subjects()
+        LastValueSearch.Page page = replica.subjects()
                 .lastValues(selection, from, recordsMax, bytesMax, topic != null && SubjectHomes.storesSubjects(topic));
         ReadLastValuesResponse.Builder response =
                 ReadLastValuesResponse.newBuilder().setNextOffset(from.asOf());

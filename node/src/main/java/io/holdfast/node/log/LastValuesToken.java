@@ -2,7 +2,7 @@ package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.subject.LastValues.Position;
+import io.holdfast.consensus.subject.LastValueSearch.Position;
 import io.holdfast.subject.Subject;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -9,7 +9,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.ReadMemory;
@@ -171,7 +171,12 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                     if (read.replica.highWatermark() < read.offset) {
                         // The offset is out of range; this call reports it.
                         reads.slice(
-                                read.group, read.replica, read.request, read.offset, ReadMemory.FRESH, Grant.UNLIMITED);
+                                read.group,
+                                read.replica,
+                                read.request,
+                                read.offset,
+                                ReadMemory.FRESH,
+                                MemoryGrant.UNLIMITED);
                     }
                     waitForMore(read);
                     return;
@@ -219,7 +224,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         }
     }
 
-    private synchronized void sendSlice(Open read, Grant grant) {
+    private synchronized void sendSlice(Open read, MemoryGrant grant) {
         if (closed) {
             return;
         }

@@ -16,7 +16,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.ReadMemory;
@@ -341,10 +341,15 @@ public final class Reads {
 
     /**
      * @param memory may contain the batches of the response
-     * @throws Refusal as {@link Grant#need}
+     * @throws Refusal as {@link MemoryGrant#need}
      */
     ReadResponse slice(
-            GroupId group, PartitionReplica replica, ReadRequest request, long offset, ReadMemory memory, Grant grant) {
+            GroupId group,
+            PartitionReplica replica,
+            ReadRequest request,
+            long offset,
+            ReadMemory memory,
+            MemoryGrant grant) {
         int bytesMax = (int) Math.min(bytesMax(request), grant.bytes());
         ReadMemory granted = new ReadMemory() {
             @Override
@@ -376,7 +381,7 @@ public final class Reads {
         return response.getRecordsCount() == 0 && response.getBatches().isEmpty();
     }
 
-    static void keep(Grant grant, ReadResponse response) {
+    static void keep(MemoryGrant grant, ReadResponse response) {
         grant.keep(isEmpty(response) ? 0 : response.getSerializedSize(), response.getRecordsCount());
     }
 

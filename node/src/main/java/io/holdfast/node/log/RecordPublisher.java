@@ -15,7 +15,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
-import io.holdfast.node.request.LargeWork;
+import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
@@ -56,14 +56,14 @@ final class RecordPublisher {
     private final AppendValidator appends;
     private final TransactionalBatches publisher;
     private final ProducerAccess producers;
-    private final LargeWork large;
+    private final LargeMessageLimiter large;
 
     RecordPublisher(NodeContext node, AppendValidator appends, TransactionalBatches publisher) {
         this.node = node;
         this.appends = appends;
         this.publisher = publisher;
         this.producers = new ProducerAccess(node.access());
-        this.large = new LargeWork(
+        this.large = new LargeMessageLimiter(
                 appends.limits().batchBytesMax(),
                 LARGE_AT_ONCE,
                 appends.limits().nodeBytesInFlightMax(),

@@ -8,7 +8,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc.LogServiceFutureStub;
 import io.holdfast.v1.ReadLastValuesRequest;
@@ -25,7 +25,7 @@ final class RemoteReads {
 
     /** A read that waits for records holds no memory: it asks with room for none, and reads again when the other node says that one is there. */
     static ListenableFuture<ReadResponse> read(RequestContext context, Channel to, ReadRequest request, int bytesMax) {
-        if (context.allowance() == Grant.UNLIMITED) {
+        if (context.allowance() == MemoryGrant.UNLIMITED) {
             return LogServiceGrpc.newFutureStub(to).read(request);
         }
         return GrpcFutures.listenable(readNow(context, to, request, bytesMax).thenCompose(first -> {
@@ -35,7 +35,7 @@ final class RemoteReads {
             ReadRequest next = request.toBuilder()
                     .setStart(Start.newBuilder().setOffset(first.getNextOffset()))
                     .build();
-            return call(to, Grant.upTo(1), stub -> stub.read(next))
+            return call(to, MemoryGrant.upTo(1), stub -> stub.read(next))
                     .exceptionallyCompose(failure -> AcquireTerms.neededBytes(failure) > 0
                             ? readNow(context, to, next, bytesMax)
                             : CompletableFuture.failedFuture(failure));
@@ -64,7 +64,7 @@ final class RemoteReads {
     }
 
     private static <R> CompletableFuture<R> call(
-            Channel to, Grant grant, Function<LogServiceFutureStub, ListenableFuture<R>> call) {
+            Channel to, MemoryGrant grant, Function<LogServiceFutureStub, ListenableFuture<R>> call) {
         return GrpcFutures.future(call.apply(LogServiceGrpc.newFutureStub(Forwarder.within(grant, to))))
                 .exceptionallyCompose(failure -> {
                     Refusal refusal = Errors.refusal(failure);

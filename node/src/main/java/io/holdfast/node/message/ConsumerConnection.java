@@ -1,9 +1,9 @@
 package io.holdfast.node.message;
 
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.response.Outlet;
-import io.holdfast.node.response.Recipient;
 import io.holdfast.node.response.Reservation;
+import io.holdfast.node.response.ResponseAccount;
+import io.holdfast.node.response.ResponseSink;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,8 +20,8 @@ public final class ConsumerConnection {
     private static final int UNSETTLED_MAX_WHEN_SHORT = 100;
     private static final int UNSETTLED_MAX_WHEN_FULL = 10;
 
-    private final Recipient recipient;
-    private final Outlet outlet;
+    private final ResponseAccount recipient;
+    private final ResponseSink outlet;
     private final Supplier<CompletableFuture<?>> written;
     private final MemoryShare unsettledMemory;
     private final Credit credit = new Credit(this::unsettledMax);
@@ -30,18 +30,21 @@ public final class ConsumerConnection {
 
     /** @param written see {@link #whenWritten} */
     public ConsumerConnection(
-            Recipient recipient, Outlet outlet, Supplier<CompletableFuture<?>> written, MemoryShare unsettledMemory) {
+            ResponseAccount recipient,
+            ResponseSink outlet,
+            Supplier<CompletableFuture<?>> written,
+            MemoryShare unsettledMemory) {
         this.recipient = recipient;
         this.outlet = outlet;
         this.written = written;
         this.unsettledMemory = unsettledMemory;
     }
 
-    public Recipient recipient() {
+    public ResponseAccount recipient() {
         return recipient;
     }
 
-    public Outlet outlet() {
+    public ResponseSink outlet() {
         return outlet;
     }
 

@@ -21,7 +21,7 @@ public interface DeadLetterRoute {
             String queue,
             String exchange,
             @Nullable String routingKey,
-            Message message,
+            BrokerMessage message,
             Cause cause,
             Attempts attempts);
 

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * ends. Any thread.
  */
 public interface HeldMessage {
-    Message message();
+    BrokerMessage message();
 
     /** The gateway has encoded the message, and does not call {@link #message} again. A slow client then keeps no second copy on the heap. */
     default void passedOn() {}

@@ -50,7 +50,7 @@ public final class MessageRecords {
      *
      * @throws Refusal if the expiration is invalid, or the headers are nested too deep
      */
-    public static Record toRecord(Message message) {
+    public static Record toRecord(BrokerMessage message) {
         Record.Builder record = Record.newBuilder().setValue(message.body());
         Long ttl = expirationMs(message);
         if (ttl != null) {
@@ -88,7 +88,7 @@ public final class MessageRecords {
      *
      * @throws Refusal if it is no number, or too large
      */
-    public static @Nullable Long expirationMs(Message message) {
+    public static @Nullable Long expirationMs(BrokerMessage message) {
         String text = message.properties().text(MessageProperty.EXPIRATION);
         if (text == null) {
             return null;
@@ -124,7 +124,7 @@ public final class MessageRecords {
      *
      * @param queue the routing key of a record that has neither one nor a subject
      */
-    public static Message toMessage(Record record, String queue) {
+    public static BrokerMessage toMessage(Record record, String queue) {
         String exchange = "";
         String routingKey = null;
         MessageProperties.Builder properties = new MessageProperties.Builder();
@@ -152,10 +152,10 @@ public final class MessageRecords {
             headers.put(KEY, TypedValues.of(record.getKey()));
         }
         if (routingKey != null) {
-            return new Message(exchange, routingKey, properties.build(), headers, record.getValue());
+            return new BrokerMessage(exchange, routingKey, properties.build(), headers, record.getValue());
         }
         boolean hasSubject = !record.getSubject().isEmpty() && isName(record.getSubjectBytes());
-        return new Message(
+        return new BrokerMessage(
                 exchange,
                 hasSubject ? record.getSubject() : queue,
                 withFields(properties.build(), record),

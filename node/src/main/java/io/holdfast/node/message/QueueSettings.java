@@ -55,16 +55,16 @@ public record QueueSettings(
      * @throws Refusal like {@link #of}
      */
     public static List<String> ignored(QueueDeclaration declaration) {
-        Arguments arguments = arguments(declaration);
+        DeclarationArguments arguments = arguments(declaration);
         read(declaration, arguments);
         return arguments.unread();
     }
 
-    static Arguments arguments(QueueDeclaration declaration) {
-        return new Arguments("queue '" + declaration.getName() + "'", declaration.getArgumentsMap());
+    static DeclarationArguments arguments(QueueDeclaration declaration) {
+        return new DeclarationArguments("queue '" + declaration.getName() + "'", declaration.getArgumentsMap());
     }
 
-    private static QueueSettings read(QueueDeclaration declaration, Arguments arguments) {
+    private static QueueSettings read(QueueDeclaration declaration, DeclarationArguments arguments) {
         skipWhatRabbitMqIgnores(arguments);
         boolean isQuorum = arguments.choice("x-queue-type", List.of("classic", "quorum")) == 1;
         if (isQuorum && (!declaration.getDurable() || declaration.getExclusive() || declaration.getAutoDelete())) {
@@ -112,7 +112,7 @@ public record QueueSettings(
     }
 
     /** RabbitMQ refuses the invalid values of all other arguments. */
-    private static void skipWhatRabbitMqIgnores(Arguments arguments) {
+    private static void skipWhatRabbitMqIgnores(DeclarationArguments arguments) {
         arguments.skipIf("x-queue-type", TypedValues.of("undefined")::equals);
         arguments.skipIf(
                 "x-queue-master-locator",
@@ -122,13 +122,13 @@ public record QueueSettings(
         }
     }
 
-    private static @Nullable Duration millis(Arguments arguments, String name, long min) {
+    private static @Nullable Duration millis(DeclarationArguments arguments, String name, long min) {
         Long millis = arguments.integer(name, min, MILLIS_MAX);
         return millis == null ? null : Duration.ofMillis(millis);
     }
 
     /** These tell RabbitMQ where and how to store a queue. No client can see their effect, and the cluster decides these things itself. */
-    private static void checkHints(Arguments arguments) {
+    private static void checkHints(DeclarationArguments arguments) {
         arguments.choice("x-queue-mode", List.of("default", "lazy"));
         arguments.integer("x-queue-version", 1, 2);
         arguments.choice("x-queue-master-locator", LOCATORS);

@@ -43,15 +43,15 @@ public final class QuorumQueues {
     }
 
     /** A quorum queue has no exclusive consumers. */
-    public static ConsumerTerms effective(ConsumerTerms terms, String queue) {
+    public static ConsumerOptions effective(ConsumerOptions terms, String queue) {
         if (terms.isExclusive()) {
             IgnoredArguments.log("exclusive", "a consumer of quorum queue", queue);
         }
-        return new ConsumerTerms(terms.name(), false, terms.priority(), terms.credits());
+        return new ConsumerOptions(terms.name(), false, terms.priority(), terms.credits());
     }
 
     /** @param deliveries this one included. The header counts only the earlier ones, and the first delivery has none */
-    public static Message withDeliveryCount(Message message, int deliveries) {
+    public static BrokerMessage withDeliveryCount(BrokerMessage message, int deliveries) {
         if (deliveries <= 1) {
             return message;
         }

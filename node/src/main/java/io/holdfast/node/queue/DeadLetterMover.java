@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * Moves the dead records of partitions that this node leads to the dead-letter topics of their groups, exactly once. The partition writes
  * them with its own producer id, and the dead record's number as the sequence. After a change of leader, the new leader continues with the
  * oldest record that is not known to be in the topic. If it is there already, the topic detects the duplicate. All letters go to the first
- * partition of the topic, because sequences count per partition. Records for an exchange go through {@link RoutedLetters}. Any thread.
+ * partition of the topic, because sequences count per partition. Records for an exchange go through {@link DeadLetterExchangeSender}. Any thread.
  */
 final class DeadLetterMover {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
@@ -51,7 +51,7 @@ final class DeadLetterMover {
 
     private final ClusterState state;
     private final DeadLetterWriter writer;
-    private final RoutedLetters routed;
+    private final DeadLetterExchangeSender routed;
     private final QueueMetrics metrics;
     /** No move waits for it, because it would keep its records in memory. */
     private final MemoryShare memory;
@@ -66,7 +66,7 @@ final class DeadLetterMover {
             ClusterState state,
             MemoryShare memory,
             DeadLetterWriter writer,
-            RoutedLetters routed,
+            DeadLetterExchangeSender routed,
             QueueMetrics metrics) {
         this.routed = routed;
         this.state = state;

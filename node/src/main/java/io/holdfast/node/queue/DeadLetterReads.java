@@ -5,9 +5,9 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.filter.HeaderFilter;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.log.RecordConversion;
-import io.holdfast.node.queue.letters.Letter;
 import io.holdfast.node.queue.letters.LetterTopic;
 import io.holdfast.node.queue.letters.LetterTopics;
+import io.holdfast.node.queue.letters.StoredDeadLetter;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
@@ -98,9 +98,9 @@ final class DeadLetterReads {
                             });
         }
 
-        private Map<DeadLetter, ByteString> found(List<Letter> letters) {
+        private Map<DeadLetter, ByteString> found(List<StoredDeadLetter> letters) {
             Map<DeadLetter, ByteString> found = new LinkedHashMap<>();
-            for (Letter letter : letters) {
+            for (StoredDeadLetter letter : letters) {
                 DeadLetter place = letter.place();
                 DeadLetter asked = place == null ? null : wanted.remove(Place.of(place));
                 if (asked != null && letter.hasContent()) {

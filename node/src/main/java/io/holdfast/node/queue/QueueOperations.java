@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.queue.KeptLeases;
+import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -183,7 +183,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
         if (request.getMember().isEmpty() || request.getMember().length() > MEMBER_CHARACTERS_MAX) {
             throw Refusal.invalid("use a member name with 1 to " + MEMBER_CHARACTERS_MAX + " characters");
         }
-        if (KeptLeases.isMember(request.getMember())) {
+        if (NonExpiringLeases.isMember(request.getMember())) {
             throw Refusal.invalid("use another member name: nodes use names like '" + request.getMember()
                     + "' for the consumers of AMQP and STOMP");
         }

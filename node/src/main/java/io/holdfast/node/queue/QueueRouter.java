@@ -23,7 +23,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ErrorReason;
@@ -150,7 +150,7 @@ final class QueueRouter {
                     });
         }
 
-        private CompletableFuture<Round> lease(Grant grant) {
+        private CompletableFuture<Round> lease(MemoryGrant grant) {
             LargeRecord large = awaited == null ? passedOver.getIfPresent(group.getGroupId()) : awaited;
             awaited = null;
             CompletableFuture<Round> leased;
@@ -180,7 +180,7 @@ final class QueueRouter {
             });
         }
 
-        private CompletableFuture<Round> leaseFrom(List<Integer> asked, Grant grant) {
+        private CompletableFuture<Round> leaseFrom(List<Integer> asked, MemoryGrant grant) {
             Map<Integer, List<Integer>> byLeader = byLeader(asked);
             List<Integer> nodes = new ArrayList<>(byLeader.keySet());
             Collections.shuffle(nodes);

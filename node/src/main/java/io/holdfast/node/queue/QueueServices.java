@@ -19,7 +19,7 @@ public final class QueueServices implements AutoCloseable {
     private final QueueTicker ticker;
     private final SweepTicker sweeps;
     private final GroupDrains drains;
-    private final TemporaryLetters temporaryLetters;
+    private final TemporaryDeadLetterRoute temporaryLetters;
     private final SnapshotServices snapshots;
     private final PushGroups push;
 
@@ -49,12 +49,12 @@ public final class QueueServices implements AutoCloseable {
                 .add(new DeadLetterOperations(node.headers(), node.access(), groups::get, letters, redrive).service());
         snapshots = new SnapshotServices(node, log.appends(), new GroupsAtSnapshots(node, groups, local));
         DeadLetterWriter writer = new DeadLetterWriter(node, log.appends());
-        temporaryLetters = new TemporaryLetters(exchanges, writer, node.executor());
+        temporaryLetters = new TemporaryDeadLetterRoute(exchanges, writer, node.executor());
         DeadLetterMover mover = new DeadLetterMover(
                 state,
                 node.memory().share(MemoryUse.DEAD_LETTERS),
                 writer,
-                new RoutedLetters(state, exchanges),
+                new DeadLetterExchangeSender(state, exchanges),
                 metrics);
         drains = new GroupDrains(node);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());

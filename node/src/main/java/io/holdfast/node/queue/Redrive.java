@@ -14,8 +14,8 @@ import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.queue.letters.Letter;
 import io.holdfast.node.queue.letters.Redriver;
+import io.holdfast.node.queue.letters.StoredDeadLetter;
 import io.holdfast.node.request.ByPartition;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
@@ -111,7 +111,8 @@ final class Redrive implements Redriver {
     }
 
     @Override
-    public CompletableFuture<List<RedriveResult>> plan(RequestContext context, GroupRow group, List<Letter> letters) {
+    public CompletableFuture<List<RedriveResult>> plan(
+            RequestContext context, GroupRow group, List<StoredDeadLetter> letters) {
         return forecast.of(context, group, letters);
     }
 

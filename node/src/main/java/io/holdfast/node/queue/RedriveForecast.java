@@ -16,7 +16,7 @@ import io.holdfast.internal.v1.QueueNodeServiceGrpc;
 import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.queue.letters.Letter;
+import io.holdfast.node.queue.letters.StoredDeadLetter;
 import io.holdfast.node.request.ByPartition;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
@@ -41,7 +41,7 @@ final class RedriveForecast {
     }
 
     /** Completes with one result per letter, in order. Never fails. */
-    CompletableFuture<List<RedriveResult>> of(RequestContext context, GroupRow group, List<Letter> letters) {
+    CompletableFuture<List<RedriveResult>> of(RequestContext context, GroupRow group, List<StoredDeadLetter> letters) {
         int partitions = state.topic(group).getAssignmentsCount();
         return ByPartition.ask(
                 letters,
@@ -57,7 +57,7 @@ final class RedriveForecast {
     }
 
     private CompletableFuture<List<RedriveResult>> ask(
-            RequestContext context, GroupRow group, int partition, List<Letter> letters) {
+            RequestContext context, GroupRow group, int partition, List<StoredDeadLetter> letters) {
         PlanPartitionRedriveRequest request = PlanPartitionRedriveRequest.newBuilder()
                 .setGroupId(group.getGroupId())
                 .setPartition(partition)

@@ -28,7 +28,7 @@ import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.peer.BundledCalls;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
@@ -80,16 +80,16 @@ public final class Forwarder {
     }
 
     /** The same channel, for a read whose response must fit a grant. */
-    public static Channel within(Grant grant, Channel channel) {
+    public static Channel within(MemoryGrant grant, Channel channel) {
         Metadata headers = new Metadata();
         headers.put(GRANTED_BYTES, Long.toString(grant.bytes()));
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** What the sender has reserved. A node never waits for memory on behalf of another, which could be waiting for it in turn. */
-    public static Grant grantOf(Metadata headers) {
+    public static MemoryGrant grantOf(Metadata headers) {
         String bytes = headers.get(GRANTED_BYTES);
-        return bytes == null ? Grant.UNLIMITED : Grant.upTo(Long.parseLong(bytes));
+        return bytes == null ? MemoryGrant.UNLIMITED : MemoryGrant.upTo(Long.parseLong(bytes));
     }
 
     /**

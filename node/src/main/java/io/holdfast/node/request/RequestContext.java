@@ -1,7 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -48,7 +48,16 @@ public record RequestContext(
             boolean isForwarded,
             boolean isCounted,
             CompletableFuture<Void> cancelled) {
-        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, List.of(), false, Grant.UNLIMITED);
+        this(
+                caller,
+                from,
+                callerDeadlineNanos,
+                isForwarded,
+                isCounted,
+                cancelled,
+                List.of(),
+                false,
+                MemoryGrant.UNLIMITED);
     }
 
     /** The context of a request that a node makes on its own behalf. */
@@ -119,7 +128,7 @@ public record RequestContext(
     }
 
     /** Runs a read as {@link ReadAllowance#read} does. It waits for memory as long as the caller waits. */
-    public <T> CompletableFuture<T> withMemory(long bytesMax, Function<Grant, CompletableFuture<T>> read) {
+    public <T> CompletableFuture<T> withMemory(long bytesMax, Function<MemoryGrant, CompletableFuture<T>> read) {
         return allowance.read(bytesMax, callerDeadlineNanos - System.nanoTime(), cancelled, read);
     }
 

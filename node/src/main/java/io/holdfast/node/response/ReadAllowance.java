@@ -9,14 +9,17 @@ public interface ReadAllowance extends AutoCloseable {
     long WAIT_NANOS_UNLIMITED = Long.MAX_VALUE;
 
     /**
-     * Runs a read when there is memory, and again with more memory if it fails in {@link Grant#need}. The read must not wait for records.
+     * Runs a read when there is memory, and again with more memory if it fails in {@link MemoryGrant#need}. The read must not wait for records.
      * Fails with OVERLOADED if the wait for memory ends.
      *
      * @param bytesMax the read is granted less while memory is short
      * @param cancelled ends the wait
      */
     <T> CompletableFuture<T> read(
-            long bytesMax, long waitNanos, CompletableFuture<?> cancelled, Function<Grant, CompletableFuture<T>> read);
+            long bytesMax,
+            long waitNanos,
+            CompletableFuture<?> cancelled,
+            Function<MemoryGrant, CompletableFuture<T>> read);
 
     /** The allowance for one response of a stream. Close it when that response is sent or dropped. */
     default ReadAllowance forNextResponse() {

@@ -4,29 +4,29 @@ import org.jspecify.annotations.Nullable;
 
 /** The memory of one response, from before its records are read until the socket has taken it. Any thread. */
 public final class Reservation implements AutoCloseable {
-    private final Recipient recipient;
+    private final ResponseAccount recipient;
     private final ResponseBudget budget;
 
     // Changed under the lock of the budget.
     private volatile SizeClass.@Nullable Account account;
     private volatile long bytes;
-    private @Nullable Transfer transfer;
+    private @Nullable ResponseProgress transfer;
 
     private volatile boolean isClosed;
 
-    Reservation(Recipient recipient) {
+    Reservation(ResponseAccount recipient) {
         this.recipient = recipient;
         this.budget = recipient.budget;
     }
 
     /** Under the lock of the budget. The share has granted the bytes. */
-    Reservation(Recipient recipient, SizeClass.Account account, long bytes) {
+    Reservation(ResponseAccount recipient, SizeClass.Account account, long bytes) {
         this(recipient);
         this.account = account;
         add(account, bytes);
     }
 
-    public Recipient recipient() {
+    public ResponseAccount recipient() {
         return recipient;
     }
 
@@ -73,7 +73,7 @@ public final class Reservation implements AutoCloseable {
     }
 
     /** Moves bytes to a new reservation. What this one lacks is counted in addition. */
-    public Reservation split(long partBytes, Recipient to) {
+    public Reservation split(long partBytes, ResponseAccount to) {
         synchronized (budget) {
             SizeClass.Account in = account;
             if (in == null) {
@@ -88,7 +88,7 @@ public final class Reservation implements AutoCloseable {
     }
 
     /** Says that the response waits only for its client, who is evicted if it does not read while others need the memory. */
-    public void sending(Outlet outlet) {
+    public void sending(ResponseSink outlet) {
         synchronized (budget) {
             SizeClass.Account in = account;
             if (in != null && transfer == null && !isClosed) {

@@ -2,7 +2,7 @@ package io.holdfast.node.response;
 
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.response.Waiters.Waiter;
+import io.holdfast.node.response.MemoryWaiters.Waiter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +40,7 @@ public final class ResponseBudget {
     private final AtomicBoolean isShareShort = new AtomicBoolean();
 
     /** The oldest first. */
-    private final Set<Transfer> transfers = new LinkedHashSet<>();
+    private final Set<ResponseProgress> transfers = new LinkedHashSet<>();
 
     private long waitersSoFar;
     private boolean isCheckDue;
@@ -59,11 +59,11 @@ public final class ResponseBudget {
     }
 
     /** @param owner names the port and the user, which together cannot take all memory. Must not take a lock */
-    public Recipient recipient(Supplier<String> owner) {
-        return new Recipient(this, owner);
+    public ResponseAccount recipient(Supplier<String> owner) {
+        return new ResponseAccount(this, owner);
     }
 
-    synchronized @Nullable Reservation tryReserve(Recipient recipient, long bytesMin, long bytesMax) {
+    synchronized @Nullable Reservation tryReserve(ResponseAccount recipient, long bytesMin, long bytesMax) {
         long least = least(bytesMin, bytesMax);
         SizeClass own = classOf(least);
         SizeClass best = own;
@@ -97,7 +97,7 @@ public final class ResponseBudget {
         return classes.get(index);
     }
 
-    synchronized CompletableFuture<Reservation> reserve(Recipient recipient, long bytesMin, long bytesMax) {
+    synchronized CompletableFuture<Reservation> reserve(ResponseAccount recipient, long bytesMin, long bytesMax) {
         Reservation atOnce = tryReserve(recipient, bytesMin, bytesMax);
         if (atOnce != null) {
             return CompletableFuture.completedFuture(atOnce);
@@ -147,14 +147,14 @@ public final class ResponseBudget {
         }));
     }
 
-    Transfer began(Reservation reservation, SizeClass sizeClass, Outlet outlet) {
-        Transfer transfer = new Transfer(reservation, sizeClass, outlet, timer.nanoTime());
+    ResponseProgress began(Reservation reservation, SizeClass sizeClass, ResponseSink outlet) {
+        ResponseProgress transfer = new ResponseProgress(reservation, sizeClass, outlet, timer.nanoTime());
         transfers.add(transfer);
         checkLater();
         return transfer;
     }
 
-    void ended(Transfer transfer) {
+    void ended(ResponseProgress transfer) {
         transfers.remove(transfer);
         transfer.reservation.recipient().hasRead(transfer.reservation.bytes(), timer.nanoTime());
     }
@@ -177,7 +177,7 @@ public final class ResponseBudget {
     private void check() {
         try {
             long now = timer.nanoTime();
-            List<Transfer> slow = slowTransfers(now);
+            List<ResponseProgress> slow = slowTransfers(now);
             slow.forEach(transfer -> transfer.measure(now));
             boolean isShort = isShareShort.getAndSet(false);
             for (SizeClass sizeClass : classes) {
@@ -196,8 +196,8 @@ public final class ResponseBudget {
         }
     }
 
-    private synchronized List<Transfer> slowTransfers(long now) {
-        List<Transfer> slow = transfers.stream()
+    private synchronized List<ResponseProgress> slowTransfers(long now) {
+        List<ResponseProgress> slow = transfers.stream()
                 .takeWhile(one -> now - one.beganNanos >= SLOW_NANOS)
                 .toList();
         slow.forEach(transfer -> transfer.reservation.recipient().readsSlowly(now));
@@ -205,10 +205,10 @@ public final class ResponseBudget {
     }
 
     /** Very slow clients keep half of a class, so that some always finish. They lose the rest only to clients that may be faster. */
-    private void evict(SizeClass sizeClass, List<Transfer> slow, boolean isShort, long now) {
+    private void evict(SizeClass sizeClass, List<ResponseProgress> slow, boolean isShort, long now) {
         long wanted = isShort ? Long.MAX_VALUE : awaitedBytes(sizeClass, true, now);
         long freed = 0;
-        for (Transfer transfer : slow) {
+        for (ResponseProgress transfer : slow) {
             if (freed < wanted && transfer.isStalled(now)) {
                 freed += transfer.reservation.bytes();
                 transfer.outlet.evict();
@@ -216,7 +216,7 @@ public final class ResponseBudget {
         }
         wanted = awaitedBytes(sizeClass, false, now);
         long kept = 0;
-        for (Transfer transfer : slow) {
+        for (ResponseProgress transfer : slow) {
             long bytes = transfer.reservation.bytes();
             if (freed >= wanted || transfer.isStalled(now) || !transfer.isVerySlow(now)) {
                 continue;

@@ -17,18 +17,18 @@ public final class ResponseSlot implements ReadAllowance {
     /** The heap for the objects of a decoded record. */
     private static final int RECORD_OBJECT_BYTES = 256;
 
-    private final Recipient recipient;
+    private final ResponseAccount recipient;
     private final int copies;
     private final ResponseSlot call;
     private final Reservation held;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** @param copies how many bytes the transport needs for each byte of a record, while it converts the response */
-    public ResponseSlot(Recipient recipient, int copies) {
+    public ResponseSlot(ResponseAccount recipient, int copies) {
         this(recipient, copies, null);
     }
 
-    private ResponseSlot(Recipient recipient, int copies, @Nullable ResponseSlot call) {
+    private ResponseSlot(ResponseAccount recipient, int copies, @Nullable ResponseSlot call) {
         this.recipient = recipient;
         this.copies = copies;
         this.call = call == null ? this : call;
@@ -45,7 +45,10 @@ public final class ResponseSlot implements ReadAllowance {
 
     @Override
     public <T> CompletableFuture<T> read(
-            long bytesMax, long waitNanos, CompletableFuture<?> cancelled, Function<Grant, CompletableFuture<T>> read) {
+            long bytesMax,
+            long waitNanos,
+            CompletableFuture<?> cancelled,
+            Function<MemoryGrant, CompletableFuture<T>> read) {
         return read(1, bytesMax, waitNanos, cancelled, read);
     }
 
@@ -54,7 +57,7 @@ public final class ResponseSlot implements ReadAllowance {
             long bytesMax,
             long waitNanos,
             CompletableFuture<?> cancelled,
-            Function<Grant, CompletableFuture<T>> read) {
+            Function<MemoryGrant, CompletableFuture<T>> read) {
         long began = System.nanoTime();
         return reserve(bytesMin, bytesMax, waitNanos, cancelled)
                 .thenCompose(memory -> new Reserved(memory)
@@ -134,7 +137,7 @@ public final class ResponseSlot implements ReadAllowance {
         closed.complete(null);
     }
 
-    private final class Reserved implements Grant {
+    private final class Reserved implements MemoryGrant {
         private final Reservation memory;
 
         Reserved(Reservation memory) {

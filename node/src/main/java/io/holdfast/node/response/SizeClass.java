@@ -1,7 +1,7 @@
 package io.holdfast.node.response;
 
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.response.Waiters.Waiter;
+import io.holdfast.node.response.MemoryWaiters.Waiter;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class SizeClass {
     private final int eighths;
     private final MemoryShare share;
     private final Map<String, Long> heldByOwner = new HashMap<>();
-    private final Map<Account, Waiters> waiters = new HashMap<>();
+    private final Map<Account, MemoryWaiters> waiters = new HashMap<>();
     private long heldBytes;
     private long demotedBytes;
     private long turn;
@@ -49,11 +49,11 @@ final class SizeClass {
         return Math.min(share.bytesMax(), share.used() + share.available()) / 8 * eighths;
     }
 
-    Account account(Recipient recipient) {
+    Account account(ResponseAccount recipient) {
         return new Account(this, recipient.currentOwner(), isDemoted(recipient));
     }
 
-    private boolean isDemoted(Recipient recipient) {
+    private boolean isDemoted(ResponseAccount recipient) {
         return recipient.isSlow || recipient.heldBytes > capacity() / 4;
     }
 
@@ -68,7 +68,7 @@ final class SizeClass {
 
     /** Null if the limits forbid it, or if it is the turn of a waiter. */
     @Nullable
-    Reservation tryReserve(Recipient recipient, long bytes) {
+    Reservation tryReserve(ResponseAccount recipient, long bytes) {
         Account account = account(recipient);
         return isWithinLimits(account) && nextAccount() == null ? tryGrant(recipient, account, bytes) : null;
     }
@@ -83,7 +83,7 @@ final class SizeClass {
         return heldByOwner.getOrDefault(account.owner, 0L);
     }
 
-    private @Nullable Reservation tryGrant(Recipient recipient, Account account, long bytes) {
+    private @Nullable Reservation tryGrant(ResponseAccount recipient, Account account, long bytes) {
         // The other classes may hold more than the share's guarantee. This one still gets its part of it.
         long guaranteed = share.guaranteedBytes() / 8 * eighths;
         if (heldBytes <= guaranteed / 2 || heldBytes + bytes <= guaranteed) {
@@ -108,7 +108,7 @@ final class SizeClass {
     }
 
     private void enqueue(Account account, Waiter waiter) {
-        waiters.computeIfAbsent(account, first -> new Waiters()).add(waiter);
+        waiters.computeIfAbsent(account, first -> new MemoryWaiters()).add(waiter);
     }
 
     void remove(Waiter waiter) {
@@ -122,7 +122,7 @@ final class SizeClass {
     }
 
     Stream<Waiter> waiters() {
-        return waiters.values().stream().flatMap(Waiters::stream);
+        return waiters.values().stream().flatMap(MemoryWaiters::stream);
     }
 
     void serve(BiConsumer<Waiter, Reservation> grant) {
@@ -145,7 +145,7 @@ final class SizeClass {
     }
 
     /** The waiters of the owner who holds least. Demoted ones come last, unless they hold nothing at all. */
-    private Map.@Nullable Entry<Account, Waiters> nextAccount() {
+    private Map.@Nullable Entry<Account, MemoryWaiters> nextAccount() {
         if (waiters.isEmpty()) {
             return null;
         }

@@ -10,7 +10,7 @@ import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Authenticator;
-import io.holdfast.node.request.Dialect;
+import io.holdfast.node.request.GrpcDialect;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.ResponseBudget;
@@ -144,7 +144,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
      * Adds a service of another system to the port for clients. Its operations check the permissions themselves. Its clients can be newer
      * than the node, so unknown fields are ignored.
      */
-    public void addForeign(ApiService service, Dialect dialect) {
+    public void addForeign(ApiService service, GrpcDialect dialect) {
         clients.add(ElementCheck.on(clientCalls.bind(service, dialect), ElementCheck.FOREIGN_ELEMENTS_MAX));
     }
 

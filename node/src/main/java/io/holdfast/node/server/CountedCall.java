@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A client's call whose responses count in the node's memory until they have left. Used by one thread at a time, as each call. */
 final class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final ResponseSlot slot;
-    private final StreamOutlet outlet = StreamOutlets.ofCurrentCall();
+    private final StreamSink outlet = StreamSinks.ofCurrentCall();
 
     /** gRPC writes the only response of a call when the call is closed. */
     private int onlyResponseBytes;

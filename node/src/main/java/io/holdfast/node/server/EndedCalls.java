@@ -48,7 +48,7 @@ final class EndedCalls implements InternalProtocolNegotiator.ProtocolNegotiator 
                 }
             }
         });
-        StreamOutlets.watch(grpc);
+        StreamSinks.watch(grpc);
         return negotiator.newHandler(grpc);
     }
 

@@ -21,13 +21,13 @@ import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Authenticator;
 import io.holdfast.node.request.Caller;
-import io.holdfast.node.request.Dialect;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
+import io.holdfast.node.request.GrpcDialect;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UserConnections.Connection;
-import io.holdfast.node.response.Recipient;
+import io.holdfast.node.response.ResponseAccount;
 import io.holdfast.node.response.ResponseSlot;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -63,10 +63,10 @@ final class GrpcCalls {
     }
 
     ServerServiceDefinition bind(ApiService service) {
-        return bind(service, Dialect.OWN);
+        return bind(service, GrpcDialect.OWN);
     }
 
-    ServerServiceDefinition bind(ApiService service, Dialect dialect) {
+    ServerServiceDefinition bind(ApiService service, GrpcDialect dialect) {
         ServerServiceDefinition.Builder bound = ServerServiceDefinition.builder(service.descriptor());
         service.unary().forEach(one -> bind(bound, one, dialect));
         service.streaming().forEach(one -> bind(bound, one, dialect));
@@ -79,14 +79,14 @@ final class GrpcCalls {
             @Override
             public <Q, R> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-                return context(call, headers, NO_DEADLINE_NANOS, Dialect.OWN) == null
+                return context(call, headers, NO_DEADLINE_NANOS, GrpcDialect.OWN) == null
                         ? new Closed<>()
                         : next.startCall(call, headers);
             }
         });
     }
 
-    private <Q, R> void bind(ServerServiceDefinition.Builder bound, ApiService.Unary<Q, R> one, Dialect dialect) {
+    private <Q, R> void bind(ServerServiceDefinition.Builder bound, ApiService.Unary<Q, R> one, GrpcDialect dialect) {
         boolean isRead = one.method().isSafe();
         bound.addMethod(one.method(), (call, headers) -> {
             RequestContext context = context(call, headers, RequestContext.DEADLINE_DEFAULT.toNanos(), dialect);
@@ -103,7 +103,8 @@ final class GrpcCalls {
         });
     }
 
-    private <Q, R> void bind(ServerServiceDefinition.Builder bound, ApiService.Streaming<Q, R> one, Dialect dialect) {
+    private <Q, R> void bind(
+            ServerServiceDefinition.Builder bound, ApiService.Streaming<Q, R> one, GrpcDialect dialect) {
         bound.addMethod(one.method(), (call, headers) -> {
             RequestContext context = context(call, headers, NO_DEADLINE_NANOS, dialect);
             if (context == null) {
@@ -126,7 +127,7 @@ final class GrpcCalls {
      * messages of callers that it refuses.
      */
     private @Nullable RequestContext context(
-            ServerCall<?, ?> call, Metadata headers, long leftNanosDefault, Dialect dialect) {
+            ServerCall<?, ?> call, Metadata headers, long leftNanosDefault, GrpcDialect dialect) {
         Deadline deadline = Context.current().getDeadline();
         long leftNanos = deadline == null ? leftNanosDefault : deadline.timeRemaining(TimeUnit.NANOSECONDS);
         Principal forwardedFor = areForwarded ? Forwarder.forwardedFor(headers) : null;
@@ -149,7 +150,7 @@ final class GrpcCalls {
             close(call, dialect.errors().apply(refusal));
             return null;
         }
-        Recipient recipient = ConnectionFilter.recipientOf(call);
+        ResponseAccount recipient = ConnectionFilter.recipientOf(call);
         return new RequestContext(
                         caller,
                         from,
@@ -190,7 +191,7 @@ final class GrpcCalls {
         }
     }
 
-    private <R> void answer(StreamObserver<R> to, boolean isRead, Dialect dialect, CompletableFuture<R> response) {
+    private <R> void answer(StreamObserver<R> to, boolean isRead, GrpcDialect dialect, CompletableFuture<R> response) {
         response.whenCompleteAsync(
                 (answer, failure) -> {
                     if (failure == null) {

@@ -86,7 +86,7 @@ final class GrpcPort implements Closeable {
                 .fallbackHandlerRegistry(services);
         always.forEach(builder::addService);
         if (filter != null) {
-            builder.addTransportFilter(filter).addStreamTracerFactory(new StreamOutlets());
+            builder.addTransportFilter(filter).addStreamTracerFactory(new StreamSinks());
         }
         if (memory != null) {
             CallMemory.limit(builder, memory, port, executor);

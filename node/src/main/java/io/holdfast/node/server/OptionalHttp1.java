@@ -34,7 +34,7 @@ final class OptionalHttp1 implements ProtocolNegotiator {
         if (http == null) {
             return negotiator.newHandler(grpc);
         }
-        return new FirstBytes() {
+        return new ProtocolDetector() {
             @Override
             protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
                 ClientProtocol protocol = ClientProtocol.of(in);

@@ -32,7 +32,7 @@ final class OptionalTls implements ProtocolNegotiator {
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        return new FirstBytes() {
+        return new ProtocolDetector() {
             @Override
             protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
                 if (in.readableBytes() >= BYTES_TO_TELL) {

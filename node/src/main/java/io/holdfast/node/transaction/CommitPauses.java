@@ -27,9 +27,9 @@ public final class CommitPauses {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final NodeContext node;
-    private final Coordinators coordinators;
+    private final TransactionCoordinators coordinators;
 
-    CommitPauses(NodeContext node, Coordinators coordinators) {
+    CommitPauses(NodeContext node, TransactionCoordinators coordinators) {
         this.node = node;
         this.coordinators = coordinators;
     }

@@ -33,11 +33,11 @@ public final class ForgottenTransactions {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final NodeContext node;
-    private final Coordinators coordinators;
+    private final TransactionCoordinators coordinators;
     private final Participants participants;
     private volatile CompletableFuture<?> lastTick = CompletableFuture.completedFuture(null);
 
-    ForgottenTransactions(NodeContext node, Coordinators coordinators, Participants participants) {
+    ForgottenTransactions(NodeContext node, TransactionCoordinators coordinators, Participants participants) {
         this.node = node;
         this.coordinators = coordinators;
         this.participants = participants;

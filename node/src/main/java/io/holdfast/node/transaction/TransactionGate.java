@@ -30,12 +30,12 @@ import java.util.function.Supplier;
  */
 public final class TransactionGate {
     private final NodeContext node;
-    private final Coordinators coordinators;
+    private final TransactionCoordinators coordinators;
     private final StampedWrites<Writer> writes = new StampedWrites<>();
 
     private record Writer(TransactionRef transaction, GroupId participant) {}
 
-    TransactionGate(NodeContext node, Coordinators coordinators) {
+    TransactionGate(NodeContext node, TransactionCoordinators coordinators) {
         this.node = node;
         this.coordinators = coordinators;
     }

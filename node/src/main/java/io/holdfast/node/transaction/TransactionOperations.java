@@ -40,12 +40,12 @@ final class TransactionOperations {
     private static final int IDS_MAX_IN_SHORTAGE = 500;
 
     private final NodeContext node;
-    private final Coordinators coordinators;
+    private final TransactionCoordinators coordinators;
     private final TransactionViews views;
     private final SystemShards groupShards;
     private final TransactionLimits limits;
 
-    TransactionOperations(NodeContext node, Coordinators coordinators, TransactionViews views) {
+    TransactionOperations(NodeContext node, TransactionCoordinators coordinators, TransactionViews views) {
         this.node = node;
         this.coordinators = coordinators;
         this.views = views;

@@ -22,7 +22,7 @@ public final class TransactionServices implements AutoCloseable {
 
     public TransactionServices(NodeContext node) {
         ParticipantLeaders participants = new ParticipantLeaders(node);
-        Coordinators coordinators = new Coordinators(node, participants);
+        TransactionCoordinators coordinators = new TransactionCoordinators(node, participants);
         TransactionViews views = new TransactionViews(node, coordinators);
         gate = new TransactionGate(node, coordinators);
         pauses = new CommitPauses(node, coordinators);

@@ -4,7 +4,7 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.transaction.coordinator.Verdicts;
+import io.holdfast.consensus.transaction.coordinator.TransactionErrors;
 import io.holdfast.internal.v1.ActiveTransaction;
 import io.holdfast.internal.v1.GetTransactionalIdRequest;
 import io.holdfast.internal.v1.ListTransactionalIdsRequest;
@@ -35,9 +35,9 @@ import java.util.concurrent.CompletableFuture;
 /** Lists and describes transactional ids, as far as the caller may see them. Any thread. */
 final class TransactionViews {
     private final NodeContext node;
-    private final Coordinators coordinators;
+    private final TransactionCoordinators coordinators;
 
-    TransactionViews(NodeContext node, Coordinators coordinators) {
+    TransactionViews(NodeContext node, TransactionCoordinators coordinators) {
         this.node = node;
         this.coordinators = coordinators;
     }
@@ -98,7 +98,7 @@ final class TransactionViews {
                                 .build())
                 .thenApply(found -> {
                     if (!found.hasRow()) {
-                        Refusal unknown = Verdicts.notFound(request.getId());
+                        Refusal unknown = TransactionErrors.notFound(request.getId());
                         throw Refusal.of(
                                 unknown.reason(),
                                 unknown.message(),

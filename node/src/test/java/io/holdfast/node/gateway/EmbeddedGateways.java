@@ -133,7 +133,7 @@ public final class EmbeddedGateways {
 
     /** @param overWebSocket null for a plain socket */
     public CommandConnection connectCommands(
-            EmbeddedChannel channel, CommandGateway gateway, WebSocketUse overWebSocket) {
+            EmbeddedChannel channel, CommandGateway gateway, WebSocketBinding overWebSocket) {
         CommandConnection connection = new CommandConnection(
                 new ClientSocket(channel, users, inbound.memory, TestResponses.ample()),
                 gateway,

@@ -10,8 +10,8 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.subject.live.LiveBus;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -104,7 +104,7 @@ class OutgoingBytesTest {
         client.output.delivery(HEAD, List.of(ByteString.copyFrom(bytes(MIB))));
         HeldMessage held = new HeldMessage() {
             @Override
-            public Message message() {
+            public BrokerMessage message() {
                 throw new AssertionError("it was passed on");
             }
 

@@ -65,7 +65,7 @@ class WebSocketFramesTest {
     void connect() {
         EmbeddedGateways node = new EmbeddedGateways(false);
         node.withRouter();
-        connection = node.connectCommands(server, opened -> new Collector(), new WebSocketUse(List.of(), true));
+        connection = node.connectCommands(server, opened -> new Collector(), new WebSocketBinding(List.of(), true));
     }
 
     @AfterEach

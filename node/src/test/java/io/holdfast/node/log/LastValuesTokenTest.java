@@ -3,7 +3,7 @@ package io.holdfast.node.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.subject.LastValues.Position;
+import io.holdfast.consensus.subject.LastValueSearch.Position;
 import io.holdfast.subject.KeySearch;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;

@@ -19,7 +19,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.TestInbound;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.Reservation;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.server.ApiServer;
@@ -101,7 +101,7 @@ class ReadsOverGrpcTest {
     }
 
     private CompletableFuture<ReadResponse> read(RequestContext context, ReadRequest request) {
-        if (!(context.allowance() instanceof Grant grant)) {
+        if (!(context.allowance() instanceof MemoryGrant grant)) {
             return GrpcFutures.future(RemoteReads.read(context, nodes, request, 1 << 20));
         }
         if (request.hasWait()) {

@@ -31,11 +31,11 @@ class MessageRecordsTest {
             "holdfast-header.a",
             "holdfast-header-types");
 
-    private static Message message(MessageProperties properties, Map<String, TypedValue> headers) {
-        return new Message("orders", "eu.new", properties, headers, ByteString.copyFromUtf8("body"));
+    private static BrokerMessage message(MessageProperties properties, Map<String, TypedValue> headers) {
+        return new BrokerMessage("orders", "eu.new", properties, headers, ByteString.copyFromUtf8("body"));
     }
 
-    private static Record stored(Message message) {
+    private static Record stored(BrokerMessage message) {
         return RecordConversion.toApi(RecordConversion.toLog(MessageRecords.toRecord(message), 0));
     }
 
@@ -89,7 +89,7 @@ class MessageRecordsTest {
                     .set(MessageProperty.PRIORITY, "" + random.nextInt(256))
                     .set(MessageProperty.TIMESTAMP, "" + random.nextLong())
                     .build();
-            Message message = message(properties, table(random, 0));
+            BrokerMessage message = message(properties, table(random, 0));
 
             assertThat(MessageRecords.toMessage(stored(message), "q"))
                     .as("seed %d", seed)
@@ -120,7 +120,7 @@ class MessageRecordsTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .build();
 
-        Message message = MessageRecords.toMessage(record, "jobs");
+        BrokerMessage message = MessageRecords.toMessage(record, "jobs");
 
         assertThat(message.routingKey()).isEqualTo("jobs");
         assertThat(message.properties()).isEqualTo(MessageProperties.NONE.with(MessageProperty.MESSAGE_ID, "m1"));
@@ -134,7 +134,7 @@ class MessageRecordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "1.5", "soon", "315360000001", "99999999999999999999"})
     void shouldRefuseAnInvalidExpiration(String expiration) {
-        Message message = message(MessageProperties.NONE.with(MessageProperty.EXPIRATION, expiration), Map.of());
+        BrokerMessage message = message(MessageProperties.NONE.with(MessageProperty.EXPIRATION, expiration), Map.of());
 
         assertThatThrownBy(() -> MessageRecords.toRecord(message))
                 .isInstanceOf(Refusal.class)
@@ -147,8 +147,8 @@ class MessageRecordsTest {
         for (int i = 0; i < TypedValues.DEPTH_MAX; i++) {
             deep = TypedValues.of(List.of(deep));
         }
-        Message deepest = message(MessageProperties.NONE, Map.of("a", deep));
-        Message deeper = deepest.withHeaders(Map.of("a", TypedValues.of(List.of(deep))));
+        BrokerMessage deepest = message(MessageProperties.NONE, Map.of("a", deep));
+        BrokerMessage deeper = deepest.withHeaders(Map.of("a", TypedValues.of(List.of(deep))));
 
         assertThat(MessageRecords.toMessage(stored(deepest), "q")).isEqualTo(deepest);
         assertThatThrownBy(() -> MessageRecords.toRecord(deeper)).hasMessageContaining("at most 24 deep");

@@ -1,13 +1,13 @@
 package io.holdfast.node.message;
 
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.response.Outlet;
 import io.holdfast.node.response.ResponseBudget;
+import io.holdfast.node.response.ResponseSink;
 import io.holdfast.node.response.TestResponses;
 import java.util.concurrent.CompletableFuture;
 
 /** The connection of a consumer, whose client reads until a test stops it. One thread. */
-public final class TestSocket implements Outlet {
+public final class TestSocket implements ResponseSink {
     public final ConsumerConnection connection;
     public boolean isEvicted;
     public long sentBytes;

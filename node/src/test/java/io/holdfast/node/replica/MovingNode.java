@@ -2,7 +2,7 @@ package io.holdfast.node.replica;
 
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.engine.JournalFolders;
-import io.holdfast.consensus.engine.LoopChoice;
+import io.holdfast.consensus.engine.LoopAssignment;
 import io.holdfast.consensus.engine.SharedHosts;
 import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.memory.MemoryBudget;
@@ -192,7 +192,7 @@ public final class MovingNode implements Closeable {
                     (channel, host, port) -> {},
                     failure -> {});
             shared = new SharedHosts(
-                    setup, new JournalFolders(folder.resolve("journal")), new LoopChoice(1, () -> true));
+                    setup, new JournalFolders(folder.resolve("journal")), new LoopAssignment(1, () -> true));
             return new FailingHost(shared);
         }
 

@@ -20,12 +20,12 @@ class ResponseBudgetTest {
     private final ResponseBudget budget = new ResponseBudget(share, timer, timer);
 
     /** Asks for one response, and reads it at a fixed speed without ever finishing. */
-    private final class Reader implements Outlet {
+    private final class Reader implements ResponseSink {
         final CompletableFuture<Reservation> granted;
         final long bytesPerSecond;
         boolean isEvicted;
 
-        Reader(Recipient recipient, int bytesMin, long bytesPerSecond) {
+        Reader(ResponseAccount recipient, int bytesMin, long bytesPerSecond) {
             this.bytesPerSecond = bytesPerSecond;
             granted = recipient.reserve(bytesMin, MIB);
             granted.thenAccept(memory -> memory.sending(this));
@@ -49,7 +49,7 @@ class ResponseBudgetTest {
         }
     }
 
-    private Recipient connection() {
+    private ResponseAccount connection() {
         return budget.recipient(() -> "ann");
     }
 
@@ -110,7 +110,7 @@ class ResponseBudgetTest {
 
     @Test
     void shouldServeANewConnectionThatBeginsToWaitAmidOldOnes() {
-        List<Recipient> followers =
+        List<ResponseAccount> followers =
                 Stream.generate(this::connection).limit(1000).toList();
         pass(1);
 
@@ -124,7 +124,7 @@ class ResponseBudgetTest {
 
     @Test
     void shouldKeepAProvenReaderGoingBesideACrowd() {
-        Recipient fast = connection();
+        ResponseAccount fast = connection();
         new Reader(fast, LARGEST, 0).leave();
         crowd(LARGEST, 0);
 
@@ -166,7 +166,8 @@ class ResponseBudgetTest {
 
     @Test
     void shouldKeepMemoryFromReadersThatAreKnownAsSlow() {
-        List<Recipient> slow = Stream.generate(this::connection).limit(200).toList();
+        List<ResponseAccount> slow =
+                Stream.generate(this::connection).limit(200).toList();
         List<Reader> first = slow.stream().map(one -> new Reader(one, 1, 1000)).toList();
         pass(2);
         first.forEach(Reader::leave);
@@ -178,7 +179,7 @@ class ResponseBudgetTest {
 
     @Test
     void shouldLetNeitherOneConnectionNorOneOwnerTakeAll() {
-        Recipient greedy = connection();
+        ResponseAccount greedy = connection();
         for (int stream = 0; stream < 1000; stream++) {
             greedy.reserve(MIB, MIB);
         }

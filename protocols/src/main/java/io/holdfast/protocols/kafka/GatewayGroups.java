@@ -3,8 +3,8 @@ package io.holdfast.protocols.kafka;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.consumer.GatewaySubscription;
 import io.holdfast.node.consumer.GroupAccess;
-import io.holdfast.node.consumer.OutsideSubscription;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.NodeView;
 import io.holdfast.node.gateway.TopicView;
@@ -65,13 +65,13 @@ public final class GatewayGroups {
 
     /** Makes topics keep their records for the group of a member. */
     public static final class Interest {
-        private final OutsideSubscription subscription;
+        private final GatewaySubscription subscription;
 
-        private Interest(OutsideSubscription subscription) {
+        private Interest(GatewaySubscription subscription) {
             this.subscription = subscription;
         }
 
-        /** See {@link OutsideSubscription#store}. */
+        /** See {@link GatewaySubscription#store}. */
         public CompletableFuture<Void> store() {
             return subscription.store();
         }

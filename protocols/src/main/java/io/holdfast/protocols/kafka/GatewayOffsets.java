@@ -92,7 +92,8 @@ public final class GatewayOffsets {
     }
 
     /** Commits for a group without stored members, and creates the group if it does not exist. */
-    public CompletableFuture<Void> commit(RequestContext context, String group, Map<Place, GroupOffset> offsets) {
+    public CompletableFuture<Void> commit(
+            RequestContext context, String group, Map<PartitionRef, GroupOffset> offsets) {
         return services.offsets().commit(context, group, stored(offsets));
     }
 
@@ -102,8 +103,12 @@ public final class GatewayOffsets {
      * @param seenVersion of the last heartbeat that was answered
      * @return the partitions that were left out, because the member does not own them, or owns them since a later version
      */
-    public CompletableFuture<Set<Place>> commitOfMember(
-            RequestContext context, String group, String member, long seenVersion, Map<Place, GroupOffset> offsets) {
+    public CompletableFuture<Set<PartitionRef>> commitOfMember(
+            RequestContext context,
+            String group,
+            String member,
+            long seenVersion,
+            Map<PartitionRef, GroupOffset> offsets) {
         return services.coordinated()
                 .commit(context, group, member, seenVersion, stored(offsets))
                 .thenApply(isWritten -> leftOut(offsets, isWritten));
@@ -114,37 +119,38 @@ public final class GatewayOffsets {
      * member must do so again afterwards: the next owner of a partition may have read the offsets before these were staged.
      */
     public CompletableFuture<Void> stage(
-            RequestContext context, TransactionRef transaction, String group, Map<Place, GroupOffset> offsets) {
+            RequestContext context, TransactionRef transaction, String group, Map<PartitionRef, GroupOffset> offsets) {
         return services.offsets().stage(context, transaction, group, stored(offsets));
     }
 
     /** Like {@link #commitOfMember}, but the offsets count only if the transaction commits. */
-    public CompletableFuture<Set<Place>> stageOfMember(
+    public CompletableFuture<Set<PartitionRef>> stageOfMember(
             RequestContext context,
             TransactionRef transaction,
             String group,
             String member,
             long seenVersion,
-            Map<Place, GroupOffset> offsets) {
+            Map<PartitionRef, GroupOffset> offsets) {
         return services.coordinated()
                 .stage(context, transaction, group, member, seenVersion, stored(offsets))
                 .thenApply(isWritten -> leftOut(offsets, isWritten));
     }
 
-    private static Set<Place> leftOut(Map<Place, GroupOffset> offsets, Map<GroupOffsets.Place, Boolean> isWritten) {
+    private static Set<PartitionRef> leftOut(
+            Map<PartitionRef, GroupOffset> offsets, Map<GroupOffsets.Place, Boolean> isWritten) {
         return offsets.keySet().stream()
                 .filter(place -> !isWritten.getOrDefault(stored(place), false))
                 .collect(Collectors.toSet());
     }
 
-    private static Map<GroupOffsets.Place, GroupOffsets.Committed> stored(Map<Place, GroupOffset> offsets) {
+    private static Map<GroupOffsets.Place, GroupOffsets.Committed> stored(Map<PartitionRef, GroupOffset> offsets) {
         Map<GroupOffsets.Place, GroupOffsets.Committed> stored = new HashMap<>();
         offsets.forEach((place, one) ->
                 stored.put(stored(place), new GroupOffsets.Committed(one.offset(), one.metadata(), one.leaderEpoch())));
         return stored;
     }
 
-    private static GroupOffsets.Place stored(Place place) {
+    private static GroupOffsets.Place stored(PartitionRef place) {
         return new GroupOffsets.Place(place.topicId(), place.partition());
     }
 
@@ -186,7 +192,7 @@ public final class GatewayOffsets {
         }
 
         /** Deletes the offsets of partitions that no member owns. */
-        public CompletableFuture<Void> delete(List<Place> places) {
+        public CompletableFuture<Void> delete(List<PartitionRef> places) {
             return services.offsets()
                     .forget(
                             context,

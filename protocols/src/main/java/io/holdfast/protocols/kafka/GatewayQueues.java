@@ -143,7 +143,7 @@ public final class GatewayQueues {
      *
      * @throws Refusal if the caller may not read the topic, there is no such partition, or another node leads it
      */
-    public @Nullable TopicView toPoll(RequestContext context, Place place) {
+    public @Nullable TopicView toPoll(RequestContext context, PartitionRef place) {
         TopicRow topic = state.image().topic(place.topicId());
         if (topic == null) {
             return null;

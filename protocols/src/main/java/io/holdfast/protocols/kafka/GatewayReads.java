@@ -12,8 +12,8 @@ import io.holdfast.node.log.Isolation;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.Grant;
-import io.holdfast.protocols.kafka.ReadAhead.Position;
+import io.holdfast.node.response.MemoryGrant;
+import io.holdfast.protocols.kafka.FetchReadAhead.Position;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
@@ -39,7 +39,7 @@ final class GatewayReads {
     private final GatewayOperations operations;
     private final BatchReader reader;
     private final ResponseBuffers buffers;
-    private final ReadAhead ahead;
+    private final FetchReadAhead ahead;
 
     /** One read of a caller who may read the topic. */
     record Read(
@@ -57,7 +57,7 @@ final class GatewayReads {
         this.reader = new BatchReader(node.state(), limits, node.metrics());
         this.buffers = ResponseBuffers.ofNode(
                 node.metrics().responseBufferBytes, node.memory().share(MemoryUse.READ_BUFFERS));
-        this.ahead = new ReadAhead(aheadMax, buffers, node.executor(), node.timer());
+        this.ahead = new FetchReadAhead(aheadMax, buffers, node.executor(), node.timer());
     }
 
     /** See {@link LedPartitions#withMemory}. */
@@ -73,7 +73,7 @@ final class GatewayReads {
                         context.cancelled(),
                         grant -> fill(new ResponseMemory(buffers, grant, grant.bytes() >= bytesMax), reads))
                 .exceptionallyCompose(failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OVERLOADED
-                        ? fill(new ResponseMemory(buffers, Grant.upTo(0), false), reads)
+                        ? fill(new ResponseMemory(buffers, MemoryGrant.upTo(0), false), reads)
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -161,7 +161,7 @@ final class GatewayReads {
                 .build();
         return operations
                 .call(
-                        read.context.withAllowance(Grant.upTo(memory.bytesLeft())),
+                        read.context.withAllowance(MemoryGrant.upTo(memory.bytesLeft())),
                         LogServiceGrpc.getReadMethod(),
                         request)
                 .thenApply(found -> {

@@ -1,7 +1,7 @@
 package io.holdfast.protocols.kafka;
 
 import io.holdfast.consensus.queue.AcquireTerms;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.protocols.kafka.ResponseBuffers.Block;
 import io.holdfast.storage.log.ReadMemory;
 import io.netty.buffer.ByteBuf;
@@ -21,7 +21,7 @@ public final class ResponseMemory implements ReadMemory, AutoCloseable {
     /** The position of each is the start of its free part. */
     private final List<Block> blocks = new ArrayList<>();
 
-    private final Grant grant;
+    private final MemoryGrant grant;
     private final boolean isAmple;
     private long recordBytes;
 
@@ -29,7 +29,7 @@ public final class ResponseMemory implements ReadMemory, AutoCloseable {
     private long leftOutBytes;
 
     /** @param isAmple whether any batch may exceed the grant if there is memory, and not only the first */
-    ResponseMemory(ResponseBuffers buffers, Grant grant, boolean isAmple) {
+    ResponseMemory(ResponseBuffers buffers, MemoryGrant grant, boolean isAmple) {
         this.buffers = buffers;
         this.grant = grant;
         this.isAmple = isAmple;
@@ -60,7 +60,7 @@ public final class ResponseMemory implements ReadMemory, AutoCloseable {
         leftOutBytes = leftOutBytes == 0 ? batchBytes : Math.min(leftOutBytes, batchBytes);
     }
 
-    /** @throws io.holdfast.consensus.Refusal as {@link Grant#need}, if there were records and none has fitted */
+    /** @throws io.holdfast.consensus.Refusal as {@link MemoryGrant#need}, if there were records and none has fitted */
     void finish() {
         if (recordBytes == 0 && leftOutBytes > 0) {
             throw AcquireTerms.needs(leftOutBytes);

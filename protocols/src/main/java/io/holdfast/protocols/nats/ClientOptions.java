@@ -40,17 +40,17 @@ record ClientOptions(
     /** @param authorization as in HTTP; null if the client has sent no credentials */
     record Connect(ClientOptions options, @Nullable String authorization) {}
 
-    /** @throws ProtocolError if the client asks for something impossible */
+    /** @throws NatsProtocolError if the client asks for something impossible */
     static Connect parse(byte[] json) {
         JsonNode fields = object(json);
         long protocol = fields.path("protocol").asLong(0);
         if (protocol != 0 && protocol != 1) {
-            throw new ProtocolError(NatsErrors.CLIENT_PROTOCOL);
+            throw new NatsProtocolError(NatsErrors.CLIENT_PROTOCOL);
         }
         boolean hasHeaders = fields.path("headers").asBoolean(false);
         boolean wantsNoResponders = fields.path("no_responders").asBoolean(false);
         if (wantsNoResponders && !hasHeaders) {
-            throw new ProtocolError(NatsErrors.NO_RESPONDERS_WITHOUT_HEADERS);
+            throw new NatsProtocolError(NatsErrors.NO_RESPONDERS_WITHOUT_HEADERS);
         }
         HeaderSupport values = text(fields, "lang").equals("java") ? HeaderSupport.ASCII : HeaderSupport.UTF_8;
         ClientOptions options = new ClientOptions(
@@ -67,11 +67,11 @@ record ClientOptions(
         try {
             JsonNode fields = JSON.readTree(json);
             if (fields == null || !fields.isObject()) {
-                throw new ProtocolError(NatsErrors.PARSER);
+                throw new NatsProtocolError(NatsErrors.PARSER);
             }
             return fields;
         } catch (IOException e) {
-            throw new ProtocolError(NatsErrors.PARSER);
+            throw new NatsProtocolError(NatsErrors.PARSER);
         }
     }
 

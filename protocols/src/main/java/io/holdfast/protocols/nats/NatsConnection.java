@@ -75,7 +75,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
         hasHeardClient = true;
         try {
             return parser.read(arrived);
-        } catch (ProtocolError e) {
+        } catch (NatsProtocolError e) {
             fail(e.text);
             return 0;
         }
@@ -108,7 +108,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
             try {
                 connection.login().check();
             } catch (Refusal e) {
-                throw new ProtocolError(NatsErrors.ofLogin(e));
+                throw new NatsProtocolError(NatsErrors.ofLogin(e));
             }
             session = new NatsSession(connection, options, router);
         }
@@ -125,7 +125,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
     public void publish(Subject subject, @Nullable Subject replyTo, byte @Nullable [] block, byte[] payload) {
         NatsSession known = session();
         if (block != null && options.headers() == HeaderSupport.NONE) {
-            throw new ProtocolError(NatsErrors.HEADERS_NOT_SUPPORTED);
+            throw new NatsProtocolError(NatsErrors.HEADERS_NOT_SUPPORTED);
         }
         try {
             List<RecordHeader> headers = block == null ? List.of() : NatsHeaders.parse(block);

@@ -76,7 +76,7 @@ final class NatsParser {
      * Reads the first command, if it is whole.
      *
      * @return the size of a message that is not whole, with its line; otherwise 0
-     * @throws ProtocolError if the bytes are not a command
+     * @throws NatsProtocolError if the bytes are not a command
      */
     int read(ByteBuf in) {
         int start = in.readerIndex();
@@ -86,7 +86,7 @@ final class NatsParser {
         if (lineBytes >= LINE_BYTES_MAX) {
             line.load(in, CONNECT.length);
             if (lineBytes >= CONNECT_BYTES_MAX || !line.beginsWith(CONNECT)) {
-                throw new ProtocolError(NatsErrors.CONTROL_LINE);
+                throw new NatsProtocolError(NatsErrors.CONTROL_LINE);
             }
         }
         if (end < 0) {
@@ -113,7 +113,7 @@ final class NatsParser {
         long headerBytes = sizes == 2 ? line.number(words - 2) : 0;
         require(headerBytes >= 0 && headerBytes <= size);
         if (size > payloadBytesMax) {
-            throw new ProtocolError(NatsErrors.PAYLOAD);
+            throw new NatsProtocolError(NatsErrors.PAYLOAD);
         }
         int whole = lineBytes + (int) size + 2;
         if (in.readableBytes() < whole) {
@@ -121,7 +121,7 @@ final class NatsParser {
         }
         int body = in.readerIndex() + lineBytes;
         if (in.getShort(body + (int) size) != CRLF) {
-            throw new ProtocolError(NatsErrors.UNKNOWN_OPERATION);
+            throw new NatsProtocolError(NatsErrors.UNKNOWN_OPERATION);
         }
         byte[] headers = headerBytes == 0 ? null : copy(in, body, (int) headerBytes);
         byte[] payload = copy(in, body + (int) headerBytes, (int) (size - headerBytes));
@@ -176,7 +176,7 @@ final class NatsParser {
         } else if (line.beginsWith(CONNECT)) {
             commands.connect(line.from(CONNECT.length));
         } else if (!line.beginsWith(OK) && !line.beginsWith(INFO)) { // nats-server ignores these two
-            throw new ProtocolError(NatsErrors.UNKNOWN_OPERATION);
+            throw new NatsProtocolError(NatsErrors.UNKNOWN_OPERATION);
         }
     }
 
@@ -188,7 +188,7 @@ final class NatsParser {
 
     private static void require(boolean isWellFormed) {
         if (!isWellFormed) {
-            throw new ProtocolError(NatsErrors.PARSER);
+            throw new NatsProtocolError(NatsErrors.PARSER);
         }
     }
 }

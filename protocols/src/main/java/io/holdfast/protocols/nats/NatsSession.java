@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.OutgoingBytes;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveReceiver;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.node.subject.router.RouterSession;
 import io.holdfast.node.subject.router.RouterSubscription;
@@ -61,8 +61,8 @@ final class NatsSession {
         if (replyTo != null && options.wantsNoResponders()) {
             requests.add(replyTo);
         }
-        if (replyTo != null && JetStreamAbsence.isAskedBy(message.subject())) {
-            router.publish(JetStreamAbsence.answer(replyTo));
+        if (replyTo != null && JetStreamStub.isAskedBy(message.subject())) {
+            router.publish(JetStreamStub.answer(replyTo));
         } else {
             router.publish(message);
         }
@@ -170,7 +170,7 @@ final class NatsSession {
 
         @Override
         public boolean receive(LiveMessage message, @Nullable Object sender) {
-            boolean isWanted = options.wantsEcho() || sender != router || JetStreamAbsence.isAnswer(message);
+            boolean isWanted = options.wantsEcho() || sender != router || JetStreamStub.isAnswer(message);
             return isWanted && deliver(MessageFrame.of(message, options.headers()));
         }
 
@@ -197,7 +197,7 @@ final class NatsSession {
         }
 
         @Override
-        public Backlog backlog() {
+        public SubscriberBacklog backlog() {
             return output.backlog();
         }
     }

@@ -6,7 +6,7 @@ import com.google.pubsub.v1.SubscriberGrpc;
 import io.grpc.MethodDescriptor;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.Dialect;
+import io.holdfast.node.request.GrpcDialect;
 import io.holdfast.protocols.pubsub.admin.SeekCalls;
 import io.holdfast.protocols.pubsub.admin.SnapshotCalls;
 import io.holdfast.protocols.pubsub.admin.SubscriptionCalls;
@@ -14,21 +14,21 @@ import io.holdfast.protocols.pubsub.admin.TopicCalls;
 import io.holdfast.protocols.pubsub.delivery.PublishCalls;
 import io.holdfast.protocols.pubsub.delivery.PullCalls;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
-import io.holdfast.protocols.pubsub.resource.Resources;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /** The services of Google Pub/Sub. They store nothing, so any node answers any request. gRPC itself answers UNIMPLEMENTED for IAM. */
 public final class PubSubGateway {
-    public static final Dialect DIALECT = new Dialect("x-goog-api-key", PubSubErrors::status);
+    public static final GrpcDialect DIALECT = new GrpcDialect("x-goog-api-key", PubSubErrors::status);
 
     private PubSubGateway() {}
 
     public static List<ApiService> services(GatewayContext gateway) {
         ApiService.Builder publisher = ApiService.of(PublisherGrpc.getServiceDescriptor());
         ApiService.Builder subscriber = ApiService.of(SubscriberGrpc.getServiceDescriptor());
-        Resources resources = new Resources(gateway);
+        ResourceLookup resources = new ResourceLookup(gateway);
         SnapshotCalls snapshots = new SnapshotCalls(gateway, resources);
         snapshots.addTo(publisher, subscriber);
         new SeekCalls(gateway, resources, snapshots).addTo(subscriber);

@@ -7,7 +7,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.storage.log.BufferPool;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -22,7 +22,7 @@ class ResponseMemoryTest {
     private final Counter usedBytes = new Counter();
     private final ResponseBuffers buffers = new ResponseBuffers(
             List.of(new BufferPool(10, 1), new BufferPool(1000, 1)), usedBytes, MemoryShare.of(1 << 20));
-    private final ResponseMemory memory = new ResponseMemory(buffers, Grant.UNLIMITED, true);
+    private final ResponseMemory memory = new ResponseMemory(buffers, MemoryGrant.UNLIMITED, true);
 
     @Test
     void shouldPutSmallReadsIntoOneBuffer() {
@@ -36,7 +36,7 @@ class ResponseMemoryTest {
 
     @Test
     void shouldUseTheHeapWhileNoBufferIsFree() {
-        ResponseMemory other = new ResponseMemory(buffers, Grant.UNLIMITED, true);
+        ResponseMemory other = new ResponseMemory(buffers, MemoryGrant.UNLIMITED, true);
         assertThat(memory.take(1001).isDirect()).isFalse();
         assertThat(memory.take(11).isDirect()).isTrue();
         assertThat(other.take(11).isDirect()).isFalse();

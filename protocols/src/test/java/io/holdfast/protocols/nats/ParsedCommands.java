@@ -33,7 +33,7 @@ final class ParsedCommands implements NatsParser.Commands {
                 end = Math.min(input.length, end + pieces.getAsInt());
                 readAll(parser, arrived.writerIndex(end));
             }
-        } catch (ProtocolError e) {
+        } catch (NatsProtocolError e) {
             commands.lines.add("error " + e.text);
         }
         return commands.lines;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * A file that makes a version without {@link Rewrite} refuse the journal, and change nothing. It exists while a replacement is not finished.
+ * A file that makes a version without {@link JournalRewrite} refuse the journal, and change nothing. It exists while a replacement is not finished.
  * Such a version ignores the replacement, so it would miss entries, or take the journal for damaged. It reads this file first, and finds a
  * record of a newer version.
  */
@@ -18,7 +18,7 @@ final class DowngradeGuard {
 
     static void place(Path folder) throws IOException {
         Path path = folder.resolve(NAME);
-        Path incomplete = Path.of(path + Rewrite.INCOMPLETE);
+        Path incomplete = Path.of(path + JournalRewrite.INCOMPLETE);
         try (JournalFile file = JournalFile.open(path, incomplete)) {
             Batch batch = new Batch();
             batch.unknownRecord();

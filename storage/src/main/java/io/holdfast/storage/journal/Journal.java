@@ -37,7 +37,7 @@ public final class Journal implements Closeable {
     private final JournalSettings settings;
     private final Map<UUID, GroupLog> groups = new HashMap<>();
     private final TreeMap<Long, JournalFile> files = new TreeMap<>();
-    private final FileWork work;
+    private final FileWorker work;
     private final SpareFiles spares;
     private final OldFiles old;
     private final Batch batch = new Batch();
@@ -55,7 +55,7 @@ public final class Journal implements Closeable {
 
     private @Nullable IOException failure;
 
-    private Journal(Path folder, JournalSettings settings, FileWork work) {
+    private Journal(Path folder, JournalSettings settings, FileWorker work) {
         this.folder = folder;
         this.settings = settings;
         this.mark = new FlushedMark(folder);
@@ -77,15 +77,15 @@ public final class Journal implements Closeable {
         });
     }
 
-    /** @param executor runs the {@link FileWork} */
+    /** @param executor runs the {@link FileWorker} */
     static Journal open(Path folder, JournalSettings settings, Executor executor) throws IOException {
         return open(
                 folder,
                 settings,
-                new FileWork(executor, () -> Files.getFileStore(folder).getUsableSpace()));
+                new FileWorker(executor, () -> Files.getFileStore(folder).getUsableSpace()));
     }
 
-    static Journal open(Path folder, JournalSettings settings, FileWork work) throws IOException {
+    static Journal open(Path folder, JournalSettings settings, FileWorker work) throws IOException {
         DurableDirectory.create(folder);
         Journal journal = new Journal(folder, settings, work);
         boolean isOpen = false;
@@ -107,8 +107,8 @@ public final class Journal implements Closeable {
     /** Returns when each file was last written. */
     private Map<JournalFile, FileTime> openFiles() throws IOException {
         for (Path path : list()) {
-            if (path.toString().endsWith(Rewrite.COMPLETE)) {
-                Rewrite.finish(folder, path);
+            if (path.toString().endsWith(JournalRewrite.COMPLETE)) {
+                JournalRewrite.finish(folder, path);
             }
         }
         DowngradeGuard.remove(folder);
@@ -133,7 +133,7 @@ public final class Journal implements Closeable {
 
     private void removeLeftovers(Map<JournalFile, FileTime> written) throws IOException {
         for (Path path : list()) {
-            if (path.toString().endsWith(SpareFiles.SUFFIX) || path.toString().endsWith(Rewrite.INCOMPLETE)) {
+            if (path.toString().endsWith(SpareFiles.SUFFIX) || path.toString().endsWith(JournalRewrite.INCOMPLETE)) {
                 spares.delete(path);
             }
         }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when files leave the journal: if there are too many, if they are too old, or if they are damaged. Files leave oldest first. A file
- * that no group needs is dropped. If a group takes no checkpoint, a {@link Rewrite} keeps its entries. Only for the writer of the journal.
+ * that no group needs is dropped. If a group takes no checkpoint, a {@link JournalRewrite} keeps its entries. Only for the writer of the journal.
  */
 final class OldFiles implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(OldFiles.class);
@@ -29,9 +29,9 @@ final class OldFiles implements Closeable {
     private final NavigableMap<Long, JournalFile> files;
     private final Collection<GroupLog> logs;
     private final SpareFiles spares;
-    private final FileWork work;
+    private final FileWorker work;
     private final AtomicLong damagedFiles = new AtomicLong();
-    private @Nullable Rewrite rewrite;
+    private @Nullable JournalRewrite rewrite;
     /** Since when a group needs a file that is too old or damaged. */
     private long waitingSinceMs = JournalFile.NEVER;
 
@@ -43,7 +43,7 @@ final class OldFiles implements Closeable {
             NavigableMap<Long, JournalFile> files,
             Collection<GroupLog> logs,
             SpareFiles spares,
-            FileWork work) {
+            FileWorker work) {
         this.folder = folder;
         this.settings = settings;
         this.files = files;
@@ -163,8 +163,8 @@ final class OldFiles implements Closeable {
             return false;
         }
         long nextSequence = files.higherEntry(last).getValue().firstSequence();
-        Rewrite begun =
-                new Rewrite(folder, files.headMap(last, true), nextSequence, 2 * settings.fileBytes(), needing(last));
+        JournalRewrite begun = new JournalRewrite(
+                folder, files.headMap(last, true), nextSequence, 2 * settings.fileBytes(), needing(last));
         rewrite = begun;
         waitingSinceMs = JournalFile.NEVER;
         work.add(() -> begun.run(work));
@@ -174,7 +174,7 @@ final class OldFiles implements Closeable {
 
     /** Returns false while a rewrite is under way. */
     private boolean takeRewritten(long nowMs) {
-        Rewrite done = rewrite;
+        JournalRewrite done = rewrite;
         if (done == null) {
             return true;
         }
@@ -201,7 +201,7 @@ final class OldFiles implements Closeable {
         return true;
     }
 
-    /** Call it when the {@link FileWork} has finished. */
+    /** Call it when the {@link FileWorker} has finished. */
     @Override
     public void close() throws IOException {
         JournalFile file = rewrite == null ? null : rewrite.result();

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Files of full size that wait to be written over, which is faster than letting a new file grow: dropped files, and files of zeros. The
- * writer of the journal calls it, and {@link FileWork} changes the files. A start deletes them, because the age of their content is unknown.
+ * writer of the journal calls it, and {@link FileWorker} changes the files. A start deletes them, because the age of their content is unknown.
  */
 final class SpareFiles {
     static final String SUFFIX = ".unneeded";
@@ -27,7 +27,7 @@ final class SpareFiles {
 
     private final Path folder;
     private final JournalSettings settings;
-    private final FileWork work;
+    private final FileWorker work;
     private final Queue<Spare> ready = new ConcurrentLinkedQueue<>();
     /** Number of the last file for which a successor was prepared. */
     private long preparedFor;
@@ -39,7 +39,7 @@ final class SpareFiles {
         }
     }
 
-    SpareFiles(Path folder, JournalSettings settings, FileWork work) {
+    SpareFiles(Path folder, JournalSettings settings, FileWorker work) {
         this.folder = folder;
         this.settings = settings;
         this.work = work;

@@ -34,14 +34,14 @@ class OldFilesTest {
 
     private long nowMs = System.currentTimeMillis();
     private int prepareAfterBytes;
-    private FileWork.Disk disk = () -> Long.MAX_VALUE;
+    private FileWorker.Disk disk = () -> Long.MAX_VALUE;
     private Journal journal;
 
     @BeforeEach
     void open() throws IOException {
         JournalSettings settings = new JournalSettings(
                 FILE_BYTES, prepareAfterBytes, FILES, 0, 100_000, Duration.ofSeconds(RETENTION_SECONDS), () -> nowMs);
-        journal = Journal.open(folder, settings, new FileWork(Runnable::run, () -> disk.freeBytes()));
+        journal = Journal.open(folder, settings, new FileWorker(Runnable::run, () -> disk.freeBytes()));
         for (UUID group : List.of(A, B)) {
             GroupLog log = journal.group(group);
             log.open(Math.max(0, log.start()), 1);
@@ -269,11 +269,11 @@ class OldFilesTest {
 
         for (int left = before.size(); left >= 0; left--) {
             close();
-            Files.move(rewritten, Path.of(rewritten + Rewrite.COMPLETE));
+            Files.move(rewritten, Path.of(rewritten + JournalRewrite.COMPLETE));
             for (Path file : before.keySet().stream().sorted().limit(left).toList()) {
                 Files.write(file, before.get(file));
             }
-            Files.writeString(Path.of(rewritten + Rewrite.INCOMPLETE), "xxx");
+            Files.writeString(Path.of(rewritten + JournalRewrite.INCOMPLETE), "xxx");
             DowngradeGuard.place(folder);
             open();
 
@@ -317,7 +317,7 @@ class OldFilesTest {
         };
         pass(RETENTION_SECONDS);
         write(B, "later");
-        assertThat(files()).noneMatch(file -> file.toString().endsWith(Rewrite.INCOMPLETE));
+        assertThat(files()).noneMatch(file -> file.toString().endsWith(JournalRewrite.INCOMPLETE));
 
         disk = () -> Long.MAX_VALUE;
         pass(60);

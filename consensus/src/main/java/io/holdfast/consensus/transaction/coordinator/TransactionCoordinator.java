@@ -46,7 +46,7 @@ public final class TransactionCoordinator {
     private final Timer timer;
     private final CommitGate commits;
     /** By id. */
-    private final Map<String, Ending> endings = new ConcurrentHashMap<>();
+    private final Map<String, DecisionSender> endings = new ConcurrentHashMap<>();
     /** The operations of ticks that are in flight. */
     private final Set<TransactionOperation> ticking = ConcurrentHashMap.newKeySet();
     /** When a tick first saw each open transaction, by its number. */
@@ -62,7 +62,7 @@ public final class TransactionCoordinator {
 
     /** Create only one for a replica. */
     public TransactionCoordinator(Replica replica, Participants participants, Executor executor, Timer timer) {
-        this(new ReplicaShard(replica, executor, timer), participants, timer);
+        this(new ReplicaTransactionShard(replica, executor, timer), participants, timer);
     }
 
     TransactionCoordinator(TransactionShard shard, Participants participants, Timer timer) {
@@ -86,7 +86,7 @@ public final class TransactionCoordinator {
 
     private CompletableFuture<Decided> decide(TransactionRef caller, TransactionOperation operation) {
         return submit(operation).thenCompose(answer -> {
-            ProducerEpoch next = Verdicts.checked(operation, answer).getNext();
+            ProducerEpoch next = TransactionErrors.checked(operation, answer).getNext();
             TransactionRef ref = caller.toBuilder()
                     .setProducerId(next.getProducerId())
                     .setEpoch(next.getEpoch())
@@ -102,16 +102,16 @@ public final class TransactionCoordinator {
      * to each enlisted participant, which refuses the stamp from then on.
      */
     public CompletableFuture<TransactionStamp> enlist(TransactionRef caller, TransactionEnlist enlist) {
-        if (enlist.getParticipantsCount() > TransactionalId.PARTICIPANTS_MAX
-                || enlist.getConsumerGroupsCount() > TransactionalId.CONSUMER_GROUPS_MAX) {
-            throw Verdicts.tooManyParticipants();
+        if (enlist.getParticipantsCount() > TransactionalIdState.PARTICIPANTS_MAX
+                || enlist.getConsumerGroupsCount() > TransactionalIdState.CONSUMER_GROUPS_MAX) {
+            throw TransactionErrors.tooManyParticipants();
         }
         if (enlist.getSerializedSize() > ENLIST_BYTES_MAX) {
             throw Refusal.invalid("add fewer partitions and consumer groups at once");
         }
         TransactionOperation operation = operation(caller).setEnlist(enlist).build();
         TransactionStamp known = shard.ask(table -> {
-            TransactionalId id = table.get(caller.getId());
+            TransactionalIdState id = table.get(caller.getId());
             return id != null && id.hasEnlisted(operation.getCaller(), enlist) ? id.stamp() : null;
         });
         if (known != null) {
@@ -121,7 +121,8 @@ public final class TransactionCoordinator {
                 .thenCompose(answer -> answer.getVerdict() == TransactionVerdict.TRANSACTION_VERDICT_BUSY
                         ? ended(caller.getId()).thenCompose(hasEnded -> submit(operation))
                         : CompletableFuture.completedFuture(answer))
-                .thenApply(answer -> Verdicts.checked(operation, answer).getStamp());
+                .thenApply(
+                        answer -> TransactionErrors.checked(operation, answer).getStamp());
     }
 
     /**
@@ -135,7 +136,7 @@ public final class TransactionCoordinator {
             if (answer.getVerdict() == TransactionVerdict.TRANSACTION_VERDICT_NOT_OPEN) {
                 return CompletableFuture.completedFuture(false);
             }
-            Verdicts.checked(operation, answer);
+            TransactionErrors.checked(operation, answer);
             return ended(id).thenApply(hasEnded -> true);
         });
     }
@@ -155,7 +156,7 @@ public final class TransactionCoordinator {
     }
 
     private CompletableFuture<TransactionAnswer> submit(TransactionOperation operation) {
-        Ending ending = endings.get(operation.getId());
+        DecisionSender ending = endings.get(operation.getId());
         if (ending == null || !ending.done().isDone()) {
             return shard.submit(List.of(operation));
         }
@@ -178,8 +179,8 @@ public final class TransactionCoordinator {
 
     private CompletableFuture<Void> allEnded() {
         List<String> names = shard.ask(table -> table.active().stream()
-                .filter(TransactionalId::isEnding)
-                .map(TransactionalId::id)
+                .filter(TransactionalIdState::isEnding)
+                .map(TransactionalIdState::id)
                 .toList());
         return CompletableFuture.allOf(names.stream()
                 .map(name -> ended(name).thenAccept(hasEnded -> {
@@ -202,7 +203,7 @@ public final class TransactionCoordinator {
 
     /** Carries the decision of the id's transaction to its participants. Completes with whether they have applied it in time. */
     private CompletableFuture<Boolean> ended(String name) {
-        Ending ending = shard.ask(table -> ending(table.get(name)));
+        DecisionSender ending = shard.ask(table -> ending(table.get(name)));
         if (ending == null) {
             return CompletableFuture.completedFuture(true);
         }
@@ -213,7 +214,7 @@ public final class TransactionCoordinator {
     }
 
     /** Null if the id has no transaction that is ending. */
-    private @Nullable Ending ending(@Nullable TransactionalId id) {
+    private @Nullable DecisionSender ending(@Nullable TransactionalIdState id) {
         if (id == null || !id.isEnding()) {
             return null;
         }
@@ -221,19 +222,19 @@ public final class TransactionCoordinator {
                 id.id(),
                 (name, known) -> known != null && known.number() == id.stamp().getNumber()
                         ? known
-                        : new Ending(id.row().getActive()));
+                        : new DecisionSender(id.row().getActive()));
     }
 
     /** Call regularly while this replica leads. Aborts overdue transactions, and continues those that are ending. */
     public void tick() {
         long nowMs = shard.nowMs();
-        List<Ending> unfinished = new ArrayList<>();
+        List<DecisionSender> unfinished = new ArrayList<>();
         List<TransactionOperation> due = new ArrayList<>();
         shard.ask(table -> {
             endings.keySet().removeIf(name -> ending(table.get(name)) == null);
             Set<Long> open = new HashSet<>();
-            for (TransactionalId id : table.active()) {
-                Ending ending = ending(id);
+            for (TransactionalIdState id : table.active()) {
+                DecisionSender ending = ending(id);
                 if (ending == null) {
                     open.add(id.stamp().getNumber());
                     if (id.stamp().getDeadlineMs() <= nowMs || hasLastedItsTimeout(id)) {
@@ -257,7 +258,7 @@ public final class TransactionCoordinator {
     }
 
     /** The deadline alone is not enough: after a leader's clock was ahead, the shard's clock stays ahead, and so do all deadlines. */
-    private boolean hasLastedItsTimeout(TransactionalId id) {
+    private boolean hasLastedItsTimeout(TransactionalIdState id) {
         long nowNanos = timer.nanoTime();
         long sinceNanos = openSinceNanos.computeIfAbsent(id.stamp().getNumber(), number -> nowNanos);
         return TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos)
@@ -270,7 +271,7 @@ public final class TransactionCoordinator {
     public CompletableFuture<@Nullable TransactionalIdRow> get(String name) {
         return shard.barrier()
                 .thenApply(ok -> shard.ask(table -> {
-                    TransactionalId id = table.get(name);
+                    TransactionalIdState id = table.get(name);
                     return id == null ? null : view(id);
                 }));
     }
@@ -288,8 +289,8 @@ public final class TransactionCoordinator {
     }
 
     /** An id whose finish is not written yet is shown as idle. */
-    private TransactionalIdRow view(TransactionalId id) {
-        Ending ending = ending(id);
+    private TransactionalIdRow view(TransactionalIdState id) {
+        DecisionSender ending = ending(id);
         return ending != null && ending.done().isDone()
                 ? id.row().toBuilder().clearActive().build()
                 : id.row();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The transactional ids of a shard. Replicated state: only the apply thread changes it, and checkpoints store a row for each id. The table
  * of any other partition stays empty. Not thread-safe, apart from {@link #activeCount}.
  */
-public final class TransactionTable implements ReplicatedTable, TransactionalId.Numbers {
+public final class TransactionTable implements ReplicatedTable, TransactionalIdState.Numbers {
     public static final TableType<TransactionTable> TYPE = new TableType<>(7, TransactionTable::load);
 
     private static final int ID_HEAP_BYTES = 700;
@@ -44,10 +44,10 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
     /** A shard has 44 bits for its producers. */
     private static final long SKIPPED_PRODUCERS = 1L << 32;
 
-    private final NavigableMap<String, TransactionalId> ids = new TreeMap<>();
-    private final NavigableMap<String, TransactionalId> active = new TreeMap<>();
-    private final NavigableSet<TransactionalId> idle =
-            new TreeSet<>(Comparator.comparingLong(TransactionalId::useMs).thenComparing(TransactionalId::id));
+    private final NavigableMap<String, TransactionalIdState> ids = new TreeMap<>();
+    private final NavigableMap<String, TransactionalIdState> active = new TreeMap<>();
+    private final NavigableSet<TransactionalIdState> idle = new TreeSet<>(
+            Comparator.comparingLong(TransactionalIdState::useMs).thenComparing(TransactionalIdState::id));
     /** Ids that changed since the last checkpoint. */
     private final Set<String> dirty = new HashSet<>();
 
@@ -67,7 +67,7 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
     }
 
     TransactionAnswer apply(TransactionOperation operation, long nowMs) throws IOException {
-        TransactionalId id = ids.get(operation.getId());
+        TransactionalIdState id = ids.get(operation.getId());
         if (id == null) {
             return operation.hasOpen() ? create(operation.getId(), operation.getOpen(), nowMs) : notFound(operation);
         }
@@ -105,7 +105,7 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
                     .build();
         }
         long producerId = ProducerIdSpace.transactional(open.getShard(), ++producersIssued);
-        TransactionalId id = TransactionalId.created(name, producerId, open.getTimeoutMs(), this);
+        TransactionalIdState id = TransactionalIdState.created(name, producerId, open.getTimeoutMs(), this);
         id.use(nowMs);
         add(id);
         dirty.add(name);
@@ -128,14 +128,14 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
         producersIssued = recovery.ahead(producersIssued, SKIPPED_PRODUCERS);
         transactionsBegun = recovery.ahead(transactionsBegun);
         isHeadDirty = true;
-        for (TransactionalId id : List.copyOf(ids.values())) {
+        for (TransactionalIdState id : List.copyOf(ids.values())) {
             remove(id);
             id.recovered();
             add(id);
         }
     }
 
-    private void add(TransactionalId id) {
+    private void add(TransactionalIdState id) {
         ids.put(id.id(), id);
         if (id.isOpen() || id.isEnding()) {
             active.put(id.id(), id);
@@ -145,7 +145,7 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
         activeCount = active.size();
     }
 
-    private void remove(TransactionalId id) {
+    private void remove(TransactionalIdState id) {
         ids.remove(id.id());
         active.remove(id.id());
         idle.remove(id);
@@ -170,16 +170,16 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
     }
 
     @Nullable
-    TransactionalId get(String id) {
+    TransactionalIdState get(String id) {
         return ids.get(id);
     }
 
     /** In the order of their names. */
-    Collection<TransactionalId> after(String id, boolean onlyActive) {
+    Collection<TransactionalIdState> after(String id, boolean onlyActive) {
         return (onlyActive ? active : ids).tailMap(id, false).values();
     }
 
-    Collection<TransactionalId> active() {
+    Collection<TransactionalIdState> active() {
         return active.values();
     }
 
@@ -192,7 +192,8 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
             TransactionTableRow counters = TransactionTableRow.parseFrom(head);
             table.producersIssued = counters.getProducersIssued();
             table.transactionsBegun = counters.getTransactionsBegun();
-            rows.readAll((key, value) -> table.add(new TransactionalId(TransactionalIdRow.parseFrom(value), table)));
+            rows.readAll(
+                    (key, value) -> table.add(new TransactionalIdState(TransactionalIdRow.parseFrom(value), table)));
         }
         return table;
     }
@@ -211,7 +212,7 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
                         .setTransactionsBegun(transactionsBegun)
                         .build());
         for (String name : dirty) {
-            TransactionalId id = ids.get(name);
+            TransactionalIdState id = ids.get(name);
             rows.put(checkpoint, rows.key(name), id == null ? null : id.row());
         }
         dirty.clear();
@@ -221,7 +222,7 @@ public final class TransactionTable implements ReplicatedTable, TransactionalId.
     public long heapBytes() {
         return (long) ids.size() * ID_HEAP_BYTES
                 + active.values().stream()
-                        .mapToLong(TransactionalId::participantBytes)
+                        .mapToLong(TransactionalIdState::participantBytes)
                         .sum();
     }
 }

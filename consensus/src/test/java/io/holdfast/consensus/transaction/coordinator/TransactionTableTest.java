@@ -147,11 +147,11 @@ class TransactionTableTest {
     @Test
     void shouldLimitTheParticipantsOfATransaction() throws IOException {
         ProducerEpoch current = open("a").getNext();
-        assertThat(enlist(current, 0, TransactionalId.PARTICIPANTS_MAX).getVerdict())
+        assertThat(enlist(current, 0, TransactionalIdState.PARTICIPANTS_MAX).getVerdict())
                 .isEqualTo(TRANSACTION_VERDICT_DONE);
 
         assertThat(enlist(current, 7, 2).getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
-        assertThat(enlist(current, TransactionalId.PARTICIPANTS_MAX, 1).getVerdict())
+        assertThat(enlist(current, TransactionalIdState.PARTICIPANTS_MAX, 1).getVerdict())
                 .isEqualTo(TRANSACTION_VERDICT_TOO_MANY_PARTICIPANTS);
     }
 
@@ -180,7 +180,7 @@ class TransactionTableTest {
 
         restart();
         assertThat(replica.table().after("", false))
-                .extracting(TransactionalId::id)
+                .extracting(TransactionalIdState::id)
                 .containsExactly("a", "new", "newer");
     }
 
@@ -206,7 +206,7 @@ class TransactionTableTest {
         replica.restart();
     }
 
-    private TransactionalId id(String name) {
+    private TransactionalIdState id(String name) {
         return replica.table().get(name);
     }
 

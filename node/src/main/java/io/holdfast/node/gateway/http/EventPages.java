@@ -105,7 +105,7 @@ final class EventPages {
         if (!after.isEmpty()) {
             request.setText(AFTER, after);
         }
-        TypedValues typed = TypedValues.of(head);
+        ReadableValues typed = ReadableValues.of(head);
         SubscribeRequest subscribe = request.build(SubscribeRequest.getDefaultInstance(), typed);
         return SubjectEvents.subscribe(gateway, context, subscribe, json).thenApply(typed::withZone);
     }
@@ -118,7 +118,7 @@ final class EventPages {
         Set<Integer> chosen = partitions(head.query().getOrDefault(PARTITIONS, List.of()));
         TopicFollow.Choice choice = new TopicFollow.Choice(name, chosen, subjects);
         String after = after(head);
-        TypedValues typed = TypedValues.of(head);
+        ReadableValues typed = ReadableValues.of(head);
         return operations
                 .unary(TopicServiceGrpc.getGetTopicMethod())
                 .run(context, GetTopicRequest.newBuilder().setName(name).build())
@@ -152,7 +152,7 @@ final class EventPages {
     }
 
     private CompletableFuture<Positions> start(
-            RequestContext context, Topic topic, Set<Integer> chosen, String from, TypedValues typed) {
+            RequestContext context, Topic topic, Set<Integer> chosen, String from, ReadableValues typed) {
         List<Integer> partitions = chosen.isEmpty()
                 ? IntStream.range(0, topic.getConfig().getPartitions()).boxed().toList()
                 : List.copyOf(chosen);

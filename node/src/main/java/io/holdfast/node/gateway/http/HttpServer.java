@@ -10,7 +10,7 @@ import io.holdfast.node.gateway.GatewayPorts;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.WebSocketGateway;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.Dialect;
+import io.holdfast.node.request.GrpcDialect;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -92,7 +92,7 @@ public final class HttpServer implements Closeable {
             Logins logins,
             List<WebSocketGateway> webSockets,
             List<ApiService> google,
-            Dialect dialect) {
+            GrpcDialect dialect) {
         ApiPages api = new ApiPages(gateway, logins);
         pages.serve(
                 api,

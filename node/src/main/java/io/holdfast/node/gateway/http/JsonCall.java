@@ -63,7 +63,7 @@ final class JsonCall<Q, R> {
         if (route.method().equals(HttpMethod.PATCH)) {
             request.maskFields();
         }
-        TypedValues typed = TypedValues.of(head);
+        ReadableValues typed = ReadableValues.of(head);
         return run(context, request.build(prototype, typed)).thenApply(response -> {
             if (isPlain) {
                 PlainRecord.checkStored(response);

@@ -49,13 +49,14 @@ final class PlainRecord {
 
     /** Whether a parameter belongs to the record, and not to the request. */
     static boolean hasParameter(String name) {
-        return name.equals(TypedValues.DELAY) || (!name.equals(VALUE) && RequestJson.has(Record.getDescriptor(), name));
+        return name.equals(ReadableValues.DELAY)
+                || (!name.equals(VALUE) && RequestJson.has(Record.getDescriptor(), name));
     }
 
     static RequestJson request(Descriptor type, RequestHead head, byte[] value) {
         RequestJson record = RequestJson.empty(Record.getDescriptor());
         head.query().forEach((name, values) -> {
-            if (name.equals(TypedValues.DELAY)) {
+            if (name.equals(ReadableValues.DELAY)) {
                 if (values.size() > 1) {
                     throw Refusal.invalid("set " + name + " only once");
                 }

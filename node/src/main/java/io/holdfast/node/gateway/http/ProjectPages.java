@@ -7,8 +7,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.Dialect;
-import io.holdfast.node.request.LargeWork;
+import io.holdfast.node.request.GrpcDialect;
+import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.RequestContext;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.ArrayList;
@@ -30,16 +30,16 @@ final class ProjectPages implements Pages {
     private static final Set<String> IAM_VERBS = Set.of("getIamPolicy", "setIamPolicy", "testIamPermissions");
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().omittingInsignificantWhitespace();
 
-    private final LargeWork large;
+    private final LargeMessageLimiter large;
     private final SiteCheck sites;
     private final Callers callers;
-    private final Dialect dialect;
+    private final GrpcDialect dialect;
     private final Executor executor;
     private final List<Routed> routes = new ArrayList<>();
 
     private record Routed(ProjectRoute route, JsonCall<?, ?> call) {}
 
-    ProjectPages(GatewayContext gateway, Callers callers, List<ApiService> services, Dialect dialect) {
+    ProjectPages(GatewayContext gateway, Callers callers, List<ApiService> services, GrpcDialect dialect) {
         this.sites = SiteCheck.of(gateway.config());
         this.callers = callers;
         this.dialect = dialect;

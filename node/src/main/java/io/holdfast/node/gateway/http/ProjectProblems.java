@@ -10,7 +10,7 @@ import com.google.rpc.ErrorInfo;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.holdfast.consensus.FutureFailures;
-import io.holdfast.node.request.Dialect;
+import io.holdfast.node.request.GrpcDialect;
 import java.util.List;
 import java.util.Objects;
 
@@ -18,7 +18,7 @@ import java.util.Objects;
 final class ProjectProblems {
     private ProjectProblems() {}
 
-    static Answer answer(Throwable failure, Dialect dialect) {
+    static Answer answer(Throwable failure, GrpcDialect dialect) {
         if (FutureFailures.of(failure) instanceof Problems.HttpRefusal http) {
             Status.Code code = switch (http.status()) {
                 case 404 -> Status.Code.NOT_FOUND;

@@ -35,7 +35,7 @@ public final class RecordJson {
         } catch (JsonProcessingException e) {
             throw Refusal.invalid("correct the record: " + e.getOriginalMessage());
         }
-        TypedValues values = new TypedValues(zone.getId(), Instant.now());
+        ReadableValues values = new ReadableValues(zone.getId(), Instant.now());
         Record record =
                 RequestJson.ofBody(Record.getDescriptor(), "*", body).build(Record.getDefaultInstance(), values);
         if (values.hasSuppliedZone()) {

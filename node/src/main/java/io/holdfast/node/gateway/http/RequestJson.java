@@ -38,7 +38,7 @@ import java.util.StringJoiner;
 
 /**
  * Builds the request of a call from the parts of an HTTP request. The JSON is that of Protobuf, with these additions: keys and values
- * of records are text or JSON instead of Base64, and other values can have the forms of {@link TypedValues}.
+ * of records are text or JSON instead of Base64, and other values can have the forms of {@link ReadableValues}.
  */
 final class RequestJson {
     private static final int DEPTH_MAX = 100;
@@ -210,12 +210,12 @@ final class RequestJson {
      *
      * @throws Refusal if a field is unknown or invalid
      */
-    <Q extends Message> Q build(Q prototype, TypedValues values) {
+    <Q extends Message> Q build(Q prototype, ReadableValues values) {
         values.convert(type, root);
         return build(prototype);
     }
 
-    /** The same without the forms of {@link TypedValues}. */
+    /** The same without the forms of {@link ReadableValues}. */
     @SuppressWarnings("unchecked")
     <Q extends Message> Q build(Q prototype) {
         Message.Builder builder = prototype.newBuilderForType();

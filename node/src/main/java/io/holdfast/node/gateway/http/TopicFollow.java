@@ -6,7 +6,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
-import io.holdfast.node.log.follow.Follower;
+import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.LogServiceGrpc;
@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the records of a topic as events, for a {@link Follower}. It reads with the permissions of the client, and each read waits for new
+ * Sends the records of a topic as events, for a {@link LogFollower}. It reads with the permissions of the client, and each read waits for new
  * records. All methods run in {@code inOrder}.
  */
-final class TopicFollow implements Follower.ResponseSource {
+final class TopicFollow implements LogFollower.ResponseSource {
     private static final com.google.protobuf.Duration WAIT = Durations.fromSeconds(20);
     private static final int BYTES_MAX = 256 << 10;
     private static final int BYTES_MIN = 16 << 10;
@@ -46,7 +46,7 @@ final class TopicFollow implements Follower.ResponseSource {
     private final MessageJson json;
     private final EventStream stream;
     private final Executor inOrder;
-    private final Follower follower;
+    private final LogFollower follower;
 
     private boolean ended;
 
@@ -76,8 +76,8 @@ final class TopicFollow implements Follower.ResponseSource {
         this.json = json;
         this.stream = stream;
         this.inOrder = MoreExecutors.newSequentialExecutor(gateway.executor());
-        this.follower =
-                new Follower(Positions.PARTITIONS_MAX, stream::isReady, this::end, inOrder, Timer.of(gateway.timer()));
+        this.follower = new LogFollower(
+                Positions.PARTITIONS_MAX, stream::isReady, this::end, inOrder, Timer.of(gateway.timer()));
     }
 
     /** @throws Refusal if these are too many partitions for one client */
@@ -131,7 +131,7 @@ final class TopicFollow implements Follower.ResponseSource {
     }
 
     @Override
-    public Follower.@Nullable Parent parent(int partition) {
+    public LogFollower.@Nullable Parent parent(int partition) {
         TopicView view = gateway.catalog().find(context, positions.topicId());
         return view == null ? null : view.parent(partition);
     }

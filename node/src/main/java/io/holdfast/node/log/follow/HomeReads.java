@@ -11,7 +11,7 @@ import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
@@ -52,17 +52,17 @@ public final class HomeReads {
 
     private final NodeContext node;
     private final ApiCalls calls;
-    private final Turns local;
-    private final Turns remote;
-    private final Turns lookups;
+    private final ConcurrencyLimit local;
+    private final ConcurrencyLimit remote;
+    private final ConcurrencyLimit lookups;
     private final SilentPartitions silent;
 
     public HomeReads(NodeContext node, ApiCalls calls) {
         this.node = node;
         this.calls = calls;
-        this.local = new Turns(LOCAL_READS_MAX, node.executor());
-        this.remote = new Turns(REMOTE_READS_MAX, node.executor());
-        this.lookups = new Turns(LOOKUPS_MAX, node.executor());
+        this.local = new ConcurrencyLimit(LOCAL_READS_MAX, node.executor());
+        this.remote = new ConcurrencyLimit(REMOTE_READS_MAX, node.executor());
+        this.lookups = new ConcurrencyLimit(LOOKUPS_MAX, node.executor());
         this.silent = new SilentPartitions(partition ->
                 readOne(partition, Start.newBuilder().setLatest(true).build()));
     }
@@ -75,13 +75,13 @@ public final class HomeReads {
                 .build();
     }
 
-    /** A read for a {@link Follower}. The request has no consistency and does not wait. */
+    /** A read for a {@link LogFollower}. The request has no consistency and does not wait. */
     public CompletableFuture<ReadResponse> follow(ReadRequest request) {
-        return follow(request, Grant.UNLIMITED);
+        return follow(request, MemoryGrant.UNLIMITED);
     }
 
     /** The same within memory that the caller has reserved, so that no read waits for memory while it has a turn. */
-    public CompletableFuture<ReadResponse> follow(ReadRequest request, Grant grant) {
+    public CompletableFuture<ReadResponse> follow(ReadRequest request, MemoryGrant grant) {
         return read(request, grant).exceptionally(failure -> {
             throw whileTopicExists(
                     MissingMajority.explain(node.state(), request.getPartition(), Errors.ofRead(failure)));
@@ -134,7 +134,7 @@ public final class HomeReads {
         });
     }
 
-    private CompletableFuture<ReadResponse> read(ReadRequest request, Grant grant) {
+    private CompletableFuture<ReadResponse> read(ReadRequest request, MemoryGrant grant) {
         if (replica(request.getPartition()) == null) {
             return ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request, grant);
         }
@@ -149,10 +149,10 @@ public final class HomeReads {
 
     /** A read that sees all records which were acknowledged before it. */
     public CompletableFuture<ReadResponse> ofLeader(ReadRequest request) {
-        return ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request, Grant.UNLIMITED);
+        return ofLeader(request.getPartition(), LogServiceGrpc.getReadMethod(), request, MemoryGrant.UNLIMITED);
     }
 
-    public CompletableFuture<ReadLastValuesResponse> lastValues(ReadLastValuesRequest request, Grant grant) {
+    public CompletableFuture<ReadLastValuesResponse> lastValues(ReadLastValuesRequest request, MemoryGrant grant) {
         PartitionReplica replica = replica(request.getPartition());
         return replica != null && replica.stableOffset() >= request.getUntilOffset()
                 ? ofLocal(
@@ -230,14 +230,14 @@ public final class HomeReads {
     }
 
     private <Q, R> CompletableFuture<R> ofLeader(
-            TopicPartition partition, MethodDescriptor<Q, R> method, Q request, Grant grant) {
+            TopicPartition partition, MethodDescriptor<Q, R> method, Q request, MemoryGrant grant) {
         return silent.call(
                 partition,
                 remote,
                 () -> calls.call(node.ownRequest().withDeadline(PATIENCE).withAllowance(grant), method, request));
     }
 
-    private <Q, R> CompletableFuture<R> ofLocal(MethodDescriptor<Q, R> method, Q request, Grant grant) {
+    private <Q, R> CompletableFuture<R> ofLocal(MethodDescriptor<Q, R> method, Q request, MemoryGrant grant) {
         return local.run(
                 () -> calls.call(node.ownRequest().withDeadline(PATIENCE).withAllowance(grant), method, request));
     }

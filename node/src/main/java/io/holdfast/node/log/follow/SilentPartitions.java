@@ -32,7 +32,8 @@ final class SilentPartitions {
     }
 
     /** Makes a call in its turn, unless the partition is silent before or then. */
-    <T> CompletableFuture<T> call(TopicPartition partition, Turns turns, Supplier<CompletableFuture<T>> call) {
+    <T> CompletableFuture<T> call(
+            TopicPartition partition, ConcurrencyLimit turns, Supplier<CompletableFuture<T>> call) {
         if (isSilent(partition)) {
             return refused();
         }

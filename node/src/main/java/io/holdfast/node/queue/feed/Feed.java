@@ -6,7 +6,7 @@ import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.Candidate;
 import io.holdfast.internal.v1.RollCallResponse;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
@@ -51,13 +51,13 @@ public final class Feed {
 
     final long groupId;
     final String member;
-    final Leaders leaders;
-    final Roster roster;
+    final FeedLeaders leaders;
+    final FeedConsumers roster;
     final Runnable wakeUp = this::wake;
-    final Rotation rotation = new Rotation(wakeUp);
+    final FeedDispatcher rotation = new FeedDispatcher(wakeUp);
 
     private final Serial serial;
-    private final List<Line> lines = new CopyOnWriteArrayList<>();
+    private final List<LeaderClient> lines = new CopyOnWriteArrayList<>();
     private final Queue<Settling> settlings = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWaking = new AtomicBoolean();
 
@@ -89,12 +89,12 @@ public final class Feed {
         }
     }
 
-    Feed(long groupId, Shape shape, String member, Leaders leaders, Serial serial) {
+    Feed(long groupId, Shape shape, String member, FeedLeaders leaders, Serial serial) {
         this.groupId = groupId;
         this.member = member;
         this.leaders = leaders;
         this.serial = serial;
-        roster = new Roster(member);
+        roster = new FeedConsumers(member);
         reshape(shape);
     }
 
@@ -102,7 +102,7 @@ public final class Feed {
         hasSingleConsumer = shape.hasSingleConsumer;
         letsAcceptsWait = shape.letsAcceptsWait;
         while (lines.size() < shape.partitions) {
-            lines.add(new Line(this, lines.size(), serial));
+            lines.add(new LeaderClient(this, lines.size(), serial));
         }
     }
 
@@ -116,10 +116,10 @@ public final class Feed {
     // ---- consumers
 
     CompletableFuture<QueueConsumer> consume(
-            QueueName queue, ConsumerTerms terms, MessageReceiver receiver, ConsumerConnection connection) {
+            QueueName queue, ConsumerOptions terms, MessageReceiver receiver, ConsumerConnection connection) {
         return call(() -> {
             if (ended != null || !roster.allows(terms)) {
-                throw ended != null ? ended.apply(queue.name()) : Roster.conflict(queue.name());
+                throw ended != null ? ended.apply(queue.name()) : FeedConsumers.conflict(queue.name());
             }
             Candidate candidate = Candidate.newBuilder()
                     .setId(roster.nextVersion())
@@ -145,7 +145,7 @@ public final class Feed {
     void refused(long version) {
         List<FeedConsumer> waiting = waitingUpTo(version);
         if (!waiting.isEmpty() || version == roster.version()) {
-            (waiting.isEmpty() ? roster.all() : waiting).forEach(consumer -> end(consumer, Roster::conflict));
+            (waiting.isEmpty() ? roster.all() : waiting).forEach(consumer -> end(consumer, FeedConsumers::conflict));
         }
     }
 
@@ -189,7 +189,7 @@ public final class Feed {
                         : get(queue, connection, deadline, (line + 1) % lines.size(), linesLeft - 1));
     }
 
-    Rotation.Demand demand() {
+    FeedDispatcher.Demand demand() {
         return rotation.demand(this::takesPart);
     }
 
@@ -252,7 +252,7 @@ public final class Feed {
 
     /** Makes the calls that are due. They leave together, so that they can share an entry. */
     void proceed() {
-        if (areSettlingsDue || lines.stream().anyMatch(Line::expectsEntry)) {
+        if (areSettlingsDue || lines.stream().anyMatch(LeaderClient::expectsEntry)) {
             collectSettlings();
         }
         WakeUps.together(this::proceedInLines);
@@ -263,7 +263,7 @@ public final class Feed {
         int count = lines.size();
         int first = firstLine;
         for (int i = 0; i < count; i++) {
-            Line line = lines.get((first + i) % count);
+            LeaderClient line = lines.get((first + i) % count);
             if (ended == null) {
                 line.proceed();
             } else {
@@ -300,9 +300,9 @@ public final class Feed {
             waitingUpTo(Long.MAX_VALUE).stream()
                     .filter(consumer -> now - consumer.sinceNanos > PATIENCE.toNanos())
                     .forEach(consumer -> end(consumer, Feed::noLeader));
-            lines.forEach(Line::refuseLateGets);
+            lines.forEach(LeaderClient::refuseLateGets);
             proceed();
-            if (roster.isEmpty() && lines.stream().allMatch(Line::isIdle)) {
+            if (roster.isEmpty() && lines.stream().allMatch(LeaderClient::isIdle)) {
                 whenIdle.run();
             }
         });
@@ -332,7 +332,7 @@ public final class Feed {
         return result;
     }
 
-    private CompletableFuture<Void> allLines(Function<Line, CompletableFuture<Void>> each) {
+    private CompletableFuture<Void> allLines(Function<LeaderClient, CompletableFuture<Void>> each) {
         return CompletableFuture.allOf(lines.stream().map(each).toArray(CompletableFuture[]::new));
     }
 

@@ -3,7 +3,7 @@ package io.holdfast.node.queue.feed;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.Candidate;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** One consumer of a feed. It calls its receiver one batch at a time. Only the tasks of the feed use it. */
 final class FeedConsumer {
     final Candidate candidate;
-    final ConsumerTerms terms;
+    final ConsumerOptions terms;
     final QueueName queue;
     final long sinceNanos;
     final ConsumerConnection connection;
@@ -45,7 +45,7 @@ final class FeedConsumer {
     /** @param candidate its id is the version of the first attendance that has the consumer */
     FeedConsumer(
             Candidate candidate,
-            ConsumerTerms terms,
+            ConsumerOptions terms,
             QueueName queue,
             MessageReceiver receiver,
             ConsumerConnection connection,

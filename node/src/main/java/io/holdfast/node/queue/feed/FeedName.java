@@ -1,6 +1,6 @@
 package io.holdfast.node.queue.feed;
 
-import io.holdfast.consensus.queue.KeptLeases;
+import io.holdfast.consensus.queue.NonExpiringLeases;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param number differs for each feed of the process
  */
 record FeedName(int node, long process, long number) {
-    private static final String PREFIX = KeptLeases.MEMBER_PREFIX;
+    private static final String PREFIX = NonExpiringLeases.MEMBER_PREFIX;
     private static final Pattern FORM = Pattern.compile(PREFIX + "(\\d{1,10})/(\\d{1,18})/(\\d{1,18})");
 
     /** Null if the member is no feed. */

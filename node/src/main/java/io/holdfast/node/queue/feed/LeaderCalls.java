@@ -35,7 +35,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Sends calls about queue groups to the leaders of the partitions, on this or another node, on the node's own behalf. Any thread. */
-final class LeaderCalls implements Leaders {
+final class LeaderCalls implements FeedLeaders {
     /** Longer than a take waits. A leader that is paused answers no sooner. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -46,10 +46,10 @@ final class LeaderCalls implements Leaders {
             ErrorReason.ERROR_REASON_DEADLINE_EXPIRED);
 
     private final NodeContext node;
-    private final Desks desks;
+    private final FeedCoordinators desks;
     private final LocalQueues queues;
 
-    LeaderCalls(NodeContext node, Desks desks, LocalQueues queues) {
+    LeaderCalls(NodeContext node, FeedCoordinators desks, LocalQueues queues) {
         this.node = node;
         this.desks = desks;
         this.queues = queues;

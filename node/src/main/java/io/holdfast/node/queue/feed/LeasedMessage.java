@@ -3,10 +3,10 @@ package io.holdfast.node.queue.feed;
 import com.google.protobuf.util.Durations;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.TakenRecord;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.message.QuorumQueues;
 import io.holdfast.v1.Outcome;
@@ -25,7 +25,7 @@ public final class LeasedMessage implements HeldMessage {
 
     private static final int HEADER_BYTES = 100;
 
-    final Line line;
+    final LeaderClient line;
     final long offset;
     final long leaseId;
     final int heapBytes;
@@ -35,7 +35,7 @@ public final class LeasedMessage implements HeldMessage {
     private final QueueName queue;
 
     private @Nullable Record record;
-    private @Nullable Message message;
+    private @Nullable BrokerMessage message;
 
     /** Null if no consumer has got it. */
     private @Nullable DeliveredBatch batch;
@@ -47,7 +47,7 @@ public final class LeasedMessage implements HeldMessage {
     /** Whether a transaction has accepted it. */
     private volatile boolean isFrozen;
 
-    LeasedMessage(Line line, TakenRecord taken, QueueName queue, List<Credit> credits) {
+    LeasedMessage(LeaderClient line, TakenRecord taken, QueueName queue, List<Credit> credits) {
         this.line = line;
         this.queue = queue;
         this.credits = credits;
@@ -68,13 +68,13 @@ public final class LeasedMessage implements HeldMessage {
 
     /** After {@link #passedOn}, it can be called only if it was not called before, and only once. */
     @Override
-    public synchronized Message message() {
+    public synchronized BrokerMessage message() {
         if (record != null) {
-            Message stored = MessageRecords.toMessage(record, queue.name());
+            BrokerMessage stored = MessageRecords.toMessage(record, queue.name());
             message = queue.hasQuorumRules() ? QuorumQueues.withDeliveryCount(stored, delivered) : stored;
             record = null;
         }
-        Message read = message;
+        BrokerMessage read = message;
         if (read == null) {
             throw new IllegalStateException("the message at offset " + offset + " was passed on, and is not kept");
         }
@@ -189,7 +189,8 @@ public final class LeasedMessage implements HeldMessage {
      * @return fails if one of the leases has ended; the transaction must then be aborted
      */
     public static CompletableFuture<Void> acceptIn(TransactionRef transaction, List<LeasedMessage> messages) {
-        Map<Line, List<LeasedMessage>> byLine = messages.stream().collect(Collectors.groupingBy(one -> one.line));
+        Map<LeaderClient, List<LeasedMessage>> byLine =
+                messages.stream().collect(Collectors.groupingBy(one -> one.line));
         return CompletableFuture.allOf(byLine.entrySet().stream()
                 .map(some -> some.getKey()
                         .settlements()

@@ -15,7 +15,7 @@ import io.holdfast.internal.v1.RollCallResponse;
 import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.QueueReader;
@@ -55,7 +55,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     private final NodeContext node;
     private final ClusterState state;
     private final Timer timer;
-    private final Desks desks;
+    private final FeedCoordinators desks;
     private final LeaderCalls leaders;
     private final List<RepeatedTask> rounds;
     private final Runnable watcher = this::endDeleted;
@@ -73,8 +73,8 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         this.node = node;
         state = node.state();
         timer = Timer.of(node.timer(), node.executor());
-        GoneFeeds gone = new GoneFeeds(state, timer::nanoTime);
-        desks = new Desks(node, queues, gone, this::rollCall, deleteQueue);
+        FeedFailureDetector gone = new FeedFailureDetector(state, timer::nanoTime);
+        desks = new FeedCoordinators(node, queues, gone, this::rollCall, deleteQueue);
         leaders = new LeaderCalls(node, desks, queues);
         node.api().addInternal(desks.service());
         checkedGroups = state.image().groups();
@@ -85,7 +85,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     }
 
     public CompletableFuture<QueueConsumer> consume(
-            DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver, ConsumerConnection connection) {
+            DeclaredQueue queue, ConsumerOptions terms, MessageReceiver receiver, ConsumerConnection connection) {
         return Serial.caught(() -> {
             QueueName name = name(queue);
             return feed(queue)

@@ -1,6 +1,6 @@
 /**
  * Queue groups for consumers that know no leases. On the node of the consumers, a {@code Feed} is their member of the group. At the leader
- * of each partition, a {@code Desk} knows the feeds of all nodes.
+ * of each partition, a {@code FeedCoordinator} knows the feeds of all nodes.
  */
 @NullMarked
 package io.holdfast.node.queue.feed;

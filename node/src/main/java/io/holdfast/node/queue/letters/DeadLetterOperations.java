@@ -74,7 +74,7 @@ public final class DeadLetterOperations {
                                 .setHeader(headers.header())
                                 .setDeadLetterTopic(letters.name())
                                 .addAllLetters(page.letters().stream()
-                                        .map(Letter::stored)
+                                        .map(StoredDeadLetter::stored)
                                         .toList())
                                 .setNextPageToken(from.at(page.nextOffset()).token())
                                 .build()));
@@ -89,10 +89,10 @@ public final class DeadLetterOperations {
         return letters;
     }
 
-    private CompletableFuture<Cursor> cursor(RequestContext context, LetterTopic letters, String token) {
+    private CompletableFuture<DeadLetterCursor> cursor(RequestContext context, LetterTopic letters, String token) {
         return token.isEmpty()
-                ? range(context, letters).thenApply(Cursor::first)
-                : CompletableFuture.completedFuture(Cursor.parse(token));
+                ? range(context, letters).thenApply(DeadLetterCursor::first)
+                : CompletableFuture.completedFuture(DeadLetterCursor.parse(token));
     }
 
     /** Dead letters outlive their group. If neither exists, a name is probably wrong, and the request fails. */
@@ -175,8 +175,9 @@ public final class DeadLetterOperations {
         if (!plan.hasRange()) {
             throw Refusal.invalid("set plan to the plan in the last page of PlanDeadLetterRedrive");
         }
-        Cursor from =
-                request.getPageToken().isEmpty() ? Cursor.first(plan.getRange()) : Cursor.parse(request.getPageToken());
+        DeadLetterCursor from = request.getPageToken().isEmpty()
+                ? DeadLetterCursor.first(plan.getRange())
+                : DeadLetterCursor.parse(request.getPageToken());
         if (!from.range().equals(plan.getRange())) {
             throw Refusal.invalid("use the page_token of the previous page: this one belongs to another plan");
         }

@@ -30,7 +30,7 @@ public record LetterTopic(String name, String source, String group, boolean isCh
     }
 
     /** Whether a record of the topic is a letter of the group. */
-    boolean has(Letter letter) {
+    boolean has(StoredDeadLetter letter) {
         return !isChosen || letter.isOf(source, group);
     }
 }

@@ -10,7 +10,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.v1.DeadLetterRange;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
@@ -44,7 +44,7 @@ public final class LetterTopics {
     }
 
     /** @param nextOffset where the next read begins; the end of the range after the last one */
-    public record Slice(List<Letter> letters, long nextOffset) {}
+    public record Slice(List<StoredDeadLetter> letters, long nextOffset) {}
 
     /** The topic that gets the dead letters of a group now. */
     public LetterTopic of(String topic, String group) {
@@ -116,7 +116,7 @@ public final class LetterTopics {
                         context,
                         group,
                         // One call reads many slices, and must not wait for the memory of its own last one.
-                        () -> log.reads().read(context.withAllowance(Grant.UNLIMITED), group, request),
+                        () -> log.reads().read(context.withAllowance(MemoryGrant.UNLIMITED), group, request),
                         leader -> LogServiceGrpc.newFutureStub(leader).read(request));
     }
 
@@ -127,7 +127,7 @@ public final class LetterTopics {
         return new Slice(
                 response.getRecordsList().stream()
                         .filter(record -> record.getOffset() < end)
-                        .map(Letter::new)
+                        .map(StoredDeadLetter::new)
                         .filter(letters::has)
                         .toList(),
                 Math.min(end, Math.max(offset + 1, response.getNextOffset())));

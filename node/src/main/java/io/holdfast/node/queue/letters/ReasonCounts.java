@@ -44,7 +44,7 @@ final class ReasonCounts {
         return CONTROLS.matcher(NUMBER.matcher(reason).replaceAll("<n>")).replaceAll(" ");
     }
 
-    void add(Letter letter) {
+    void add(StoredDeadLetter letter) {
         String reason = letter.reason();
         String pattern = pattern(reason);
         Timestamp time = letter.lastFailure();

@@ -29,8 +29,8 @@ final class ReasonFilter {
     /** The first letters of a slice that the filter chooses, and where to continue after them. */
     LetterTopics.Slice choose(LetterTopics.Slice slice, int lettersMax) {
         long deadline = System.nanoTime() + PAGE_NANOS;
-        List<Letter> chosen = new ArrayList<>();
-        for (Letter letter : slice.letters()) {
+        List<StoredDeadLetter> chosen = new ArrayList<>();
+        for (StoredDeadLetter letter : slice.letters()) {
             if (matches(letter.reason())) {
                 chosen.add(letter);
             }

@@ -38,7 +38,7 @@ final class RedrivePages {
      * @param chosen the letters that can be redriven
      * @param results one for each letter of the page that the filter chooses
      */
-    record RedrivePage(List<DeadLetter> chosen, List<RedriveResult> results, Cursor next) {
+    record RedrivePage(List<DeadLetter> chosen, List<RedriveResult> results, DeadLetterCursor next) {
         RedriveCounts counts() {
             RedriveCounts.Builder counts = RedriveCounts.newBuilder();
             for (RedriveResult result : results) {
@@ -67,7 +67,7 @@ final class RedrivePages {
             GroupRow group,
             LetterTopic letters,
             DeadLetterRedrivePlan terms,
-            Cursor from,
+            DeadLetterCursor from,
             int pageSize) {
         ReasonFilter filter = new ReasonFilter(terms.getFilter());
         long left = terms.hasLettersMax() ? terms.getLettersMax() - from.taken() : Long.MAX_VALUE;
@@ -81,7 +81,7 @@ final class RedrivePages {
     }
 
     private static RedrivePage page(
-            LetterTopics.Slice slice, List<RedriveResult> results, Cursor from, int pageSize, long left) {
+            LetterTopics.Slice slice, List<RedriveResult> results, DeadLetterCursor from, int pageSize, long left) {
         List<DeadLetter> chosen = new ArrayList<>();
         int seen = 0;
         while (seen < results.size() && chosen.size() < Math.min(pageSize, left)) {
@@ -93,12 +93,12 @@ final class RedrivePages {
         long offset = chosen.size() == Math.min(pageSize, left)
                 ? chosen.get(chosen.size() - 1).getLetterOffset() + 1
                 : slice.nextOffset();
-        Cursor next = new Cursor(from.range(), offset, from.taken() + chosen.size());
+        DeadLetterCursor next = new DeadLetterCursor(from.range(), offset, from.taken() + chosen.size());
         return new RedrivePage(chosen, results.subList(0, seen), chosen.size() == left ? endingAt(next) : next);
     }
 
-    private static Cursor endingAt(Cursor cursor) {
-        return new Cursor(
+    private static DeadLetterCursor endingAt(DeadLetterCursor cursor) {
+        return new DeadLetterCursor(
                 cursor.range().toBuilder().setBeforeOffset(cursor.offset()).build(), cursor.offset(), cursor.taken());
     }
 
@@ -108,7 +108,7 @@ final class RedrivePages {
             GroupRow group,
             LetterTopic letters,
             DeadLetterRedrivePlan plan,
-            Cursor from,
+            DeadLetterCursor from,
             int pageSize) {
         return plan(context, group, letters, plan, from, pageSize)
                 .thenCompose(page -> redriver.run(context, group, page.chosen())

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /** Gives dead letters back to their group, at the leaders of their partitions. Each future has one result per letter, in order. */
 public interface Redriver {
     /** The results that {@link #run} would have now. Changes nothing. */
-    CompletableFuture<List<RedriveResult>> plan(RequestContext context, GroupRow group, List<Letter> letters);
+    CompletableFuture<List<RedriveResult>> plan(RequestContext context, GroupRow group, List<StoredDeadLetter> letters);
 
     CompletableFuture<List<RedriveResult>> run(RequestContext context, GroupRow group, List<DeadLetter> letters);
 }

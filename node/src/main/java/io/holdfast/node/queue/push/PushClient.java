@@ -47,10 +47,10 @@ final class PushClient implements AutoCloseable {
     }
 
     /** The future completes on the push thread, and never fails. Complete it to end the request early. */
-    CompletableFuture<Answer> post(PushRequest request, long timeoutMs) {
+    CompletableFuture<PushResult> post(PushRequest request, long timeoutMs) {
         Call call = new Call(request);
         Future<?> timeout = loop.schedule(
-                () -> call.end(Answer.none("no response within " + timeoutMs + " ms")),
+                () -> call.end(PushResult.none("no response within " + timeoutMs + " ms")),
                 timeoutMs,
                 TimeUnit.MILLISECONDS);
         call.result.thenAccept(answer -> {
@@ -89,7 +89,7 @@ final class PushClient implements AutoCloseable {
     private void closeOldest() {
         Idle oldest = idle.removeLast();
         oldest.expiry.cancel(false);
-        oldest.connection.close(Answer.CLOSED);
+        oldest.connection.close(PushResult.CLOSED);
     }
 
     private SslContext tls() throws SSLException {
@@ -108,7 +108,7 @@ final class PushClient implements AutoCloseable {
     private final class Call {
         private final PushRequest request;
         private final Origin origin;
-        private final CompletableFuture<Answer> result = new CompletableFuture<>();
+        private final CompletableFuture<PushResult> result = new CompletableFuture<>();
         private @Nullable PushConnection connection;
 
         Call(PushRequest request) {
@@ -127,7 +127,7 @@ final class PushClient implements AutoCloseable {
         /** @param problem the answer if no address is left */
         private void connect(Iterator<InetAddress> addresses, String problem) {
             if (result.isDone() || !addresses.hasNext()) {
-                result.complete(Answer.none(problem));
+                result.complete(PushResult.none(problem));
                 return;
             }
             ChannelFuture attempt = new Bootstrap()
@@ -153,7 +153,7 @@ final class PushClient implements AutoCloseable {
                     channel.pipeline().addLast(tls().newHandler(channel.alloc(), peer.getHost(), peer.getPort()));
                 }
             } catch (SSLException | IllegalArgumentException e) {
-                result.complete(Answer.none("cannot start TLS: " + e.getMessage()));
+                result.complete(PushResult.none("cannot start TLS: " + e.getMessage()));
             }
             if (result.isDone()) {
                 channel.close();
@@ -169,7 +169,7 @@ final class PushClient implements AutoCloseable {
                 if (over.isOpen()) {
                     keep(origin, over);
                 }
-                if (wasIdle && answer.equals(Answer.CLOSED)) { // a server may close an idle connection at any time
+                if (wasIdle && answer.equals(PushResult.CLOSED)) { // a server may close an idle connection at any time
                     resolve();
                 } else {
                     result.complete(answer);
@@ -177,7 +177,7 @@ final class PushClient implements AutoCloseable {
             });
         }
 
-        void end(Answer why) {
+        void end(PushResult why) {
             if (connection != null) {
                 connection.close(why);
             }

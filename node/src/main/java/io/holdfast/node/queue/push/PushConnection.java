@@ -28,7 +28,7 @@ final class PushConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final long BODY_MS_MAX = 1000;
 
     private final Channel channel;
-    private CompletableFuture<Answer> answer = CompletableFuture.completedFuture(Answer.CLOSED);
+    private CompletableFuture<PushResult> answer = CompletableFuture.completedFuture(PushResult.CLOSED);
     private @Nullable HttpResponse head;
     private long responseBytes;
     private boolean isWritten;
@@ -42,8 +42,8 @@ final class PushConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     /** The future never fails. If the connection is still open at its end, it can take another request. */
-    CompletableFuture<Answer> send(PushRequest request) {
-        CompletableFuture<Answer> sent = new CompletableFuture<>();
+    CompletableFuture<PushResult> send(PushRequest request) {
+        CompletableFuture<PushResult> sent = new CompletableFuture<>();
         answer = sent;
         head = null;
         responseBytes = 0;
@@ -60,18 +60,18 @@ final class PushConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
         if (answer.isDone() || part.decoderResult().isFailure()) {
-            close(Answer.none("the response is not valid HTTP"));
+            close(PushResult.none("the response is not valid HTTP"));
             return;
         }
         if (part instanceof HttpResponse response
                 && !isInterim(response.status().code())) {
             head = response;
             Future<?> limit =
-                    channel.eventLoop().schedule(() -> close(Answer.CLOSED), BODY_MS_MAX, TimeUnit.MILLISECONDS);
+                    channel.eventLoop().schedule(() -> close(PushResult.CLOSED), BODY_MS_MAX, TimeUnit.MILLISECONDS);
             answer.thenRun(() -> limit.cancel(false));
         }
         if (part instanceof LastHttpContent && head != null) {
-            Answer complete = Answer.of(head.status().code());
+            PushResult complete = PushResult.of(head.status().code());
             if (isWritten && complete.status() >= 200 && HttpUtil.isKeepAlive(head)) {
                 answer.complete(complete);
             } else {
@@ -87,7 +87,7 @@ final class PushConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        close(Answer.CLOSED);
+        close(PushResult.CLOSED);
     }
 
     @Override
@@ -95,21 +95,23 @@ final class PushConnection extends SimpleChannelInboundHandler<HttpObject> {
         close(describe(failure));
     }
 
-    private static Answer describe(Throwable failure) {
+    private static PushResult describe(Throwable failure) {
         List<Throwable> causes = Throwables.getCausalChain(failure);
         if (causes.stream().anyMatch(CertificateException.class::isInstance)) {
-            return Answer.none("the certificate is not trusted, has expired, or is for another host");
+            return PushResult.none("the certificate is not trusted, has expired, or is for another host");
         }
-        return causes.stream().anyMatch(SSLException.class::isInstance) ? Answer.none("TLS failed") : Answer.CLOSED;
+        return causes.stream().anyMatch(SSLException.class::isInstance)
+                ? PushResult.none("TLS failed")
+                : PushResult.CLOSED;
     }
 
     /** @param why the answer to a request that has no status yet */
-    void close(Answer why) {
-        CompletableFuture<Answer> open = answer;
+    void close(PushResult why) {
+        CompletableFuture<PushResult> open = answer;
         answer = CompletableFuture.completedFuture(why); // closing fails the write, which must not replace the reason
         isClosed = true;
         channel.close();
-        open.complete(head == null ? why : Answer.of(head.status().code()));
+        open.complete(head == null ? why : PushResult.of(head.status().code()));
     }
 
     boolean isOpen() {
@@ -123,7 +125,7 @@ final class PushConnection extends SimpleChannelInboundHandler<HttpObject> {
             responseBytes += ((ByteBuf) bytes).readableBytes();
             context.fireChannelRead(bytes);
             if (responseBytes > RESPONSE_BYTES_MAX) {
-                close(Answer.none("the headers of the response are too large"));
+                close(PushResult.none("the headers of the response are too large"));
             }
         }
     }

@@ -25,7 +25,7 @@ final class PushMetrics {
         registry.register("holdfast.push.blocked.groups", (Gauge<Integer>) blocked::get);
     }
 
-    void ended(Answer answer, long nanos) {
+    void ended(PushResult answer, long nanos) {
         (answer.isSuccess() ? accepted : failed).inc();
         latency.update(nanos, TimeUnit.NANOSECONDS);
     }

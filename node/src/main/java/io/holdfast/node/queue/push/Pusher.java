@@ -7,7 +7,7 @@ import io.holdfast.internal.v1.AcquireResponse;
 import io.holdfast.internal.v1.AwaitRequest;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.request.LargeWork;
+import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
@@ -48,14 +48,14 @@ final class Pusher {
             EventLoop loop,
             PushClient client,
             PushBudget budget,
-            LargeWork encodings,
+            LargeMessageLimiter encodings,
             PushMetrics metrics) {}
 
     private final Parts parts;
     private final String member;
-    private final Pace pace = new Pace();
+    private final PushRate pace = new PushRate();
     private final Runnable proceed = this::proceed;
-    private final Set<CompletableFuture<Answer>> requests = new HashSet<>();
+    private final Set<CompletableFuture<PushResult>> requests = new HashSet<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private GroupRow group;
@@ -224,20 +224,20 @@ final class Pusher {
                         parts.loop);
     }
 
-    private CompletableFuture<Answer> send(PushRequest request, Delivery delivery) {
+    private CompletableFuture<PushResult> send(PushRequest request, Delivery delivery) {
         if (!maySend()) {
-            return CompletableFuture.completedFuture(Answer.ABORTED);
+            return CompletableFuture.completedFuture(PushResult.ABORTED);
         }
         long grantedMs = Durations.toMillis(delivery.getLease()); // lease_total_max may have cut it
         long timeoutMs = Math.min(leaseMs(), grantedMs - Math.min(SETTLE_MS, grantedMs / 5));
         long started = System.nanoTime();
-        CompletableFuture<Answer> open = parts.client.post(request, timeoutMs);
+        CompletableFuture<PushResult> open = parts.client.post(request, timeoutMs);
         requests.add(open);
         parts.metrics.open.incrementAndGet();
         return open.thenApply(answer -> {
             requests.remove(open);
             parts.metrics.open.decrementAndGet();
-            if (!answer.equals(Answer.ABORTED)) {
+            if (!answer.equals(PushResult.ABORTED)) {
                 long now = System.nanoTime();
                 parts.metrics.ended(answer, now - started);
                 pace.ended(answer, delivery.getFailureCount() > 0, now);
@@ -246,17 +246,17 @@ final class Pusher {
         });
     }
 
-    private static Settlement settlement(QueueConfig config, Delivery delivery, Answer answer) {
+    private static Settlement settlement(QueueConfig config, Delivery delivery, PushResult answer) {
         Settlement.Builder settlement = Settlement.newBuilder().setLeaseToken(delivery.getLeaseToken());
         if (answer.isSuccess()) {
             return settlement.setOutcome(Outcome.OUTCOME_ACCEPT).build();
         }
-        if (answer.equals(Answer.ABORTED)) {
+        if (answer.equals(PushResult.ABORTED)) {
             return settlement.setOutcome(Outcome.OUTCOME_RELEASE).build();
         }
         if (Durations.toMillis(config.getRetryDelay()) == 0
-                || Durations.toMillis(config.getRetryDelayMax()) < Pace.BACKOFF_MS_MIN) {
-            settlement.setDelay(Durations.fromMillis(Pace.backoffMs(delivery.getFailureCount())));
+                || Durations.toMillis(config.getRetryDelayMax()) < PushRate.BACKOFF_MS_MIN) {
+            settlement.setDelay(Durations.fromMillis(PushRate.backoffMs(delivery.getFailureCount())));
         }
         return settlement
                 .setOutcome(Outcome.OUTCOME_RETRY)
@@ -269,7 +269,7 @@ final class Pusher {
         isStopping = true;
         wait.cancel(false);
         parts.loop.schedule(
-                () -> List.copyOf(requests).forEach(open -> open.complete(Answer.ABORTED)),
+                () -> List.copyOf(requests).forEach(open -> open.complete(PushResult.ABORTED)),
                 STOP_MS,
                 TimeUnit.MILLISECONDS);
         proceed();

@@ -4,7 +4,7 @@ import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.request.LargeWork;
+import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.NodeContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -41,7 +41,7 @@ final class Pushers implements AutoCloseable {
                 loop,
                 new PushClient(loop, SslContextBuilder.forClient()),
                 new PushBudget(node.memory().share(MemoryUse.PUSH)),
-                new LargeWork(
+                new LargeMessageLimiter(
                         node.config().limits().batchBytesMax(),
                         1,
                         Long.MAX_VALUE,

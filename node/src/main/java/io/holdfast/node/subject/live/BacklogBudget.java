@@ -37,13 +37,13 @@ final class BacklogBudget {
 
     private final LiveLimits limits;
     private final LongSupplier nanos;
-    private final Set<Backlog> backlogs = ConcurrentHashMap.newKeySet();
+    private final Set<SubscriberBacklog> backlogs = ConcurrentHashMap.newKeySet();
     /** The number of backlogs that have much pending, and lose nothing. */
     private final AtomicInteger shares = new AtomicInteger();
 
     private final AtomicLong reclaimedNanos;
 
-    private record Candidate(Backlog backlog, long bytes, long nanosBehind) {}
+    private record Candidate(SubscriberBacklog backlog, long bytes, long nanosBehind) {}
 
     BacklogBudget(LiveLimits limits, MemoryShare share, Counter dropped, LongSupplier nanos) {
         this.limits = limits;
@@ -54,13 +54,13 @@ final class BacklogBudget {
         share.onShortage(this::reclaimIfScarce);
     }
 
-    Backlog open(Runnable discard) {
-        Backlog backlog = new Backlog(this, discard);
+    SubscriberBacklog open(Runnable discard) {
+        SubscriberBacklog backlog = new SubscriberBacklog(this, discard);
         backlogs.add(backlog);
         return backlog;
     }
 
-    void closed(Backlog backlog) {
+    void closed(SubscriberBacklog backlog) {
         backlogs.remove(backlog);
     }
 
@@ -137,12 +137,12 @@ final class BacklogBudget {
         return now - last >= intervalNanos && reclaimedNanos.compareAndSet(last, now);
     }
 
-    private static boolean isStuck(Backlog backlog) {
+    private static boolean isStuck(SubscriberBacklog backlog) {
         return backlog.pendingBytes() > 0 && backlog.nanosWithoutProgress() > STUCK_NANOS;
     }
 
     /** Begins with the highest in the order. Returns about how many bytes will be free. */
-    private long evict(long wantedBytes, Predicate<Backlog> mayLose, Comparator<Candidate> order) {
+    private long evict(long wantedBytes, Predicate<SubscriberBacklog> mayLose, Comparator<Candidate> order) {
         List<Candidate> candidates = backlogs.stream()
                 .filter(mayLose)
                 .map(backlog -> new Candidate(backlog, backlog.proportionalBytes(), backlog.nanosBehind()))

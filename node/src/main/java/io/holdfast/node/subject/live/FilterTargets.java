@@ -3,12 +3,12 @@ package io.holdfast.node.subject.live;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The targets that have one filter. A change takes constant time, and the next message builds the new {@link Audience}. Any thread. */
+/** The targets that have one filter. A change takes constant time, and the next message builds the new {@link TargetSnapshot}. Any thread. */
 final class FilterTargets {
-    private @Nullable Target first;
-    private volatile @Nullable Audience audience;
+    private @Nullable LiveTarget first;
+    private volatile @Nullable TargetSnapshot audience;
 
-    synchronized void add(Target target) {
+    synchronized void add(LiveTarget target) {
         target.next = first;
         if (first != null) {
             first.previous = target;
@@ -18,7 +18,7 @@ final class FilterTargets {
     }
 
     /** Returns whether it was the last target. */
-    synchronized boolean remove(Target target) {
+    synchronized boolean remove(LiveTarget target) {
         if (target.previous == null) {
             first = target.next;
         } else {
@@ -33,22 +33,22 @@ final class FilterTargets {
         return first == null;
     }
 
-    Audience audience() {
-        Audience known = audience;
+    TargetSnapshot audience() {
+        TargetSnapshot known = audience;
         return known != null ? known : build();
     }
 
-    private synchronized Audience build() {
-        Audience built = audience;
+    private synchronized TargetSnapshot build() {
+        TargetSnapshot built = audience;
         if (built == null) {
-            built = new Audience(first);
+            built = new TargetSnapshot(first);
             audience = built;
         }
         return built;
     }
 
     synchronized boolean any(Predicate<Interest> condition) {
-        for (Target target = first; target != null; target = target.next) {
+        for (LiveTarget target = first; target != null; target = target.next) {
             if (condition.test(target.interest)) {
                 return true;
             }

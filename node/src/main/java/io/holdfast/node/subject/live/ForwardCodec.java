@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
-import io.holdfast.node.subject.live.Forward.Kind;
+import io.holdfast.node.subject.live.ForwardedMessage.Kind;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
@@ -43,8 +43,8 @@ final class ForwardCodec {
 
     private ForwardCodec() {}
 
-    /** @param bytes the sum of {@link Forward#bytes} */
-    static ByteString encode(List<Forward> forwards, long bytes) {
+    /** @param bytes the sum of {@link ForwardedMessage#bytes} */
+    static ByteString encode(List<ForwardedMessage> forwards, long bytes) {
         try {
             // The estimate counts characters, and leaves little room for the name of a home.
             for (long size = bytes; ; size *= 2) {
@@ -60,10 +60,10 @@ final class ForwardCodec {
     }
 
     /** Returns false if the buffer is too small. */
-    private static boolean writeAll(List<Forward> forwards, CodedOutputStream out) throws IOException {
+    private static boolean writeAll(List<ForwardedMessage> forwards, CodedOutputStream out) throws IOException {
         try {
             Subject before = null;
-            for (Forward forward : forwards) {
+            for (ForwardedMessage forward : forwards) {
                 write(forward, before, out);
                 before = forward.message().subject();
             }
@@ -73,12 +73,13 @@ final class ForwardCodec {
         }
     }
 
-    private static void write(Forward forward, @Nullable Subject before, CodedOutputStream out) throws IOException {
+    private static void write(ForwardedMessage forward, @Nullable Subject before, CodedOutputStream out)
+            throws IOException {
         LiveMessage message = forward.message();
         boolean hasSubject = !message.subject().equals(before);
         Subject replyTo = message.replyTo();
         String home = message.home();
-        LogPlace place = message.place();
+        RecordLocation place = message.place();
         out.writeUInt32NoTag(forward.kind().ordinal()
                 | (message.origin().ordinal() << 2)
                 | (hasSubject ? SUBJECT : 0)
@@ -137,13 +138,13 @@ final class ForwardCodec {
     }
 
     /** @throws IllegalArgumentException if the bytes have another format */
-    static List<Forward> decode(ByteString bytes) {
-        List<Forward> forwards = new ArrayList<>();
+    static List<ForwardedMessage> decode(ByteString bytes) {
+        List<ForwardedMessage> forwards = new ArrayList<>();
         CodedInputStream in = bytes.newCodedInput();
         try {
             Subject before = null;
             while (!in.isAtEnd()) {
-                Forward forward = read(before, in);
+                ForwardedMessage forward = read(before, in);
                 forwards.add(forward);
                 before = forward.message().subject();
             }
@@ -153,7 +154,7 @@ final class ForwardCodec {
         return forwards;
     }
 
-    private static Forward read(@Nullable Subject before, CodedInputStream in) throws IOException {
+    private static ForwardedMessage read(@Nullable Subject before, CodedInputStream in) throws IOException {
         int flags = in.readUInt32();
         int kind = flags & 3;
         int origin = (flags >> 2) & 3;
@@ -177,9 +178,10 @@ final class ForwardCodec {
         }
         long request = (flags & REQUEST) != 0 ? in.readFixed64() : 0;
         int copies = (flags & REQUEST) != 0 ? in.readUInt32() : 0;
-        LogPlace place = (flags & PLACE) != 0 ? new LogPlace(in.readUInt64(), in.readUInt32(), in.readUInt64()) : null;
+        RecordLocation place =
+                (flags & PLACE) != 0 ? new RecordLocation(in.readUInt64(), in.readUInt32(), in.readUInt64()) : null;
         LiveMessage message = new LiveMessage(subject, replyTo, readRecord(in), home, ORIGINS[origin], place);
-        return new Forward(KINDS[kind], message, groups, tried, request, copies);
+        return new ForwardedMessage(KINDS[kind], message, groups, tried, request, copies);
     }
 
     private static LogRecord readRecord(CodedInputStream in) throws IOException {

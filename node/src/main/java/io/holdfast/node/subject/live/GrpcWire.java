@@ -21,7 +21,7 @@ abstract class GrpcWire implements Wire {
     /** Guarded by this object, as are the calls of gRPC. */
     private boolean isClosed;
 
-    private record Attached(Peer peer, Link link) {}
+    private record Attached(LivePeer peer, LiveLink link) {}
 
     GrpcWire(Executor fallback, long messageBytesMax) {
         this.fallback = fallback;
@@ -36,7 +36,7 @@ abstract class GrpcWire implements Wire {
         return attached != null;
     }
 
-    final void attach(Peer peer) {
+    final void attach(LivePeer peer) {
         attached = new Attached(peer, peer.linked(this, messageBytesMax));
     }
 

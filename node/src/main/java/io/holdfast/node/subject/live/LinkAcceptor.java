@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /** The stream that a node with a lower id has opened to this one. */
 final class LinkAcceptor extends GrpcWire implements StreamObserver<LinkRequest> {
     private final ServerCallStreamObserver<LinkResponse> responses;
-    private final Function<LinkRequest, @Nullable Peer> callers;
+    private final Function<LinkRequest, @Nullable LivePeer> callers;
     private boolean isFirst = true;
 
     /** @param callers finds the node of a first request; null if this node does not know it, or is not the one that it calls */
     LinkAcceptor(
             ServerCallStreamObserver<LinkResponse> responses,
-            Function<LinkRequest, @Nullable Peer> callers,
+            Function<LinkRequest, @Nullable LivePeer> callers,
             Executor fallback,
             long messageBytesMax) {
         super(fallback, messageBytesMax);
@@ -35,7 +35,7 @@ final class LinkAcceptor extends GrpcWire implements StreamObserver<LinkRequest>
             return;
         }
         isFirst = false;
-        Peer peer = callers.apply(request);
+        LivePeer peer = callers.apply(request);
         if (peer == null) {
             close();
         } else {

@@ -31,7 +31,7 @@ final class LinkDialer {
     private static final long ANSWER_MS = 5_000;
 
     private final int self;
-    private final Peer peer;
+    private final LivePeer peer;
     private final Supplier<ManagedChannel> channels;
     private final Executor executor;
     private final ScheduledExecutorService timer;
@@ -49,7 +49,7 @@ final class LinkDialer {
     /** @param channels opens a new channel to the node */
     LinkDialer(
             int self,
-            Peer peer,
+            LivePeer peer,
             Supplier<ManagedChannel> channels,
             Executor executor,
             ScheduledExecutorService timer,

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 public final class LiveBus {
     public static final int GROUP_BYTES_MAX = 256;
 
-    final Peers peers;
+    final LivePeers peers;
 
     private final LiveLimits limits;
     private final BacklogBudget budget;
-    private final Announcements announcements;
-    private final Dispatcher dispatcher;
+    private final InterestAnnouncements announcements;
+    private final LiveDispatcher dispatcher;
     private final AtomicInteger subscriptions = new AtomicInteger();
-    private final GroupNames groups = new GroupNames();
+    private final LiveGroupLimit groups = new LiveGroupLimit();
 
     /** A bus of one node, until {@link LiveLinks} links it to others. */
     public LiveBus(LiveLimits limits, MemoryBudget memory, MetricRegistry registry) {
@@ -40,9 +40,9 @@ public final class LiveBus {
         this.limits = limits;
         LiveMetrics metrics = new LiveMetrics(registry);
         budget = new BacklogBudget(limits, memory.share(MemoryUse.LIVE), metrics.droppedSlow, settings.nanos());
-        announcements = new Announcements(settings.exactInterestsMax());
-        peers = new Peers(announcements, memory.share(MemoryUse.LINKS), settings, metrics.droppedBetweenNodes);
-        dispatcher = new Dispatcher(peers, metrics);
+        announcements = new InterestAnnouncements(settings.exactInterestsMax());
+        peers = new LivePeers(announcements, memory.share(MemoryUse.LINKS), settings, metrics.droppedBetweenNodes);
+        dispatcher = new LiveDispatcher(peers, metrics);
         registry.register("holdfast.live.linked.nodes", (Gauge<Long>) peers::linked);
         registry.register("holdfast.live.subscriptions", (Gauge<Integer>) subscriptions::get);
         registry.register("holdfast.live.pending.bytes", (Gauge<Long>) budget::usedBytes);
@@ -105,7 +105,7 @@ public final class LiveBus {
     }
 
     /** A subscriber has lost a message. One with a backlog learns of it. */
-    void countDropped(@Nullable Backlog backlog) {
+    void countDropped(@Nullable SubscriberBacklog backlog) {
         if (backlog == null) {
             budget.dropped.inc();
         } else {
@@ -113,7 +113,7 @@ public final class LiveBus {
         }
     }
 
-    Peer addPeer(int node) {
+    LivePeer addPeer(int node) {
         return peers.add(node, dispatcher);
     }
 
@@ -150,10 +150,10 @@ public final class LiveBus {
      * Opens the backlog of a connection or stream. Its owner must close it.
      *
      * @param discard is called if the subscriber reads nothing and the node needs the memory. The owner must then release the bytes soon,
-     *     by discarding the messages or by closing the connection. It runs inside {@link Backlog#offer} of any backlog, so it must pass
+     *     by discarding the messages or by closing the connection. It runs inside {@link SubscriberBacklog#offer} of any backlog, so it must pass
      *     work that needs a lock to an executor
      */
-    public Backlog openBacklog(Runnable discard) {
+    public SubscriberBacklog openBacklog(Runnable discard) {
         return budget.open(discard);
     }
 

@@ -40,7 +40,7 @@ final class LiveGroup {
     /** Whether this node has members, and all of them lose messages. */
     boolean hasOnlySlowMembers() {
         for (LiveSubscription member : members) {
-            Backlog backlog = member.receiver.backlog();
+            SubscriberBacklog backlog = member.receiver.backlog();
             if (backlog == null || !backlog.isSlow()) {
                 return false;
             }
@@ -63,10 +63,10 @@ final class LiveGroup {
      * no other node has a member.
      */
     @Nullable
-    Peer choosePeer(Origin origin, Collection<Integer> tried) {
+    LivePeer choosePeer(Origin origin, Collection<Integer> tried) {
         int best = UNLINKED;
         long total = 0;
-        Peer any = null;
+        LivePeer any = null;
         for (PeerInterest remote : peers) {
             int rank = rank(remote, origin, tried);
             if (rank >= best) {

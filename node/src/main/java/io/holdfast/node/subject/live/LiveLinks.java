@@ -50,7 +50,7 @@ public final class LiveLinks implements AutoCloseable {
 
     /** @param dialer null if the other node opens the stream */
     private record Member(
-            Peer peer, String address, @Nullable LinkDialer dialer) {}
+            LivePeer peer, String address, @Nullable LinkDialer dialer) {}
 
     /** Returns when the reachable nodes are linked, and after 3 s at the latest. */
     public LiveLinks(LiveBus bus, NodeContext node, NodeChannels channels, ApiServer server) {
@@ -105,7 +105,7 @@ public final class LiveLinks implements AutoCloseable {
     }
 
     private void add(int id, String address) {
-        Peer peer = bus.addPeer(id);
+        LivePeer peer = bus.addPeer(id);
         if (id < state.nodeId()) {
             members.put(id, new Member(peer, address, null));
             invite(peer, address);
@@ -118,7 +118,7 @@ public final class LiveLinks implements AutoCloseable {
     }
 
     /** If it fails, the other node's regular attempts find this one. */
-    private void invite(Peer peer, String address) {
+    private void invite(LivePeer peer, String address) {
         InviteRequest request =
                 InviteRequest.newBuilder().setFromNode(state.nodeId()).build();
         ManagedChannel channel = channels.open(address); // the shared one may still wait after a failure
@@ -156,7 +156,7 @@ public final class LiveLinks implements AutoCloseable {
                     (ServerCallStreamObserver<LinkResponse>) responses, this::caller, node.executor(), messageBytesMax);
         }
 
-        private @Nullable Peer caller(LinkRequest first) {
+        private @Nullable LivePeer caller(LinkRequest first) {
             Member member = members.get(first.getFromNode());
             return member == null || first.getToNode() != state.nodeId() ? null : member.peer;
         }

@@ -17,7 +17,7 @@ public record LiveMessage(
         LogRecord record,
         @Nullable String home,
         Origin origin,
-        @Nullable LogPlace place) {
+        @Nullable RecordLocation place) {
 
     /** How a message has reached the router. The order is part of the format between nodes. */
     public enum Origin {
@@ -39,7 +39,7 @@ public record LiveMessage(
         this(subject, replyTo, record, home, origin, null);
     }
 
-    public LiveMessage at(LogPlace stored) {
+    public LiveMessage at(RecordLocation stored) {
         return new LiveMessage(subject, replyTo, record, home, origin, stored);
     }
 }

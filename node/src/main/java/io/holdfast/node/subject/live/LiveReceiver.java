@@ -25,7 +25,7 @@ public interface LiveReceiver {
     default void noResponders(Subject replyTo) {}
 
     /** Where the receiver's messages wait. If it is far behind, publishers pause, and a live group prefers its other members. */
-    default @Nullable Backlog backlog() {
+    default @Nullable SubscriberBacklog backlog() {
         return null;
     }
 }

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A subscription on this node. Any thread. */
-public final class LiveSubscription extends Target implements AutoCloseable {
+public final class LiveSubscription extends LiveTarget implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveSubscription.class);
 
     final LiveReceiver receiver;

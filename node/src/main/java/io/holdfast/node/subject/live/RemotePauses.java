@@ -25,7 +25,7 @@ final class RemotePauses {
     }
 
     void add(SubjectFilter filter, int millis) {
-        int pauseMs = Math.max(0, Math.min(millis, Backlog.PAUSE_MS_MAX));
+        int pauseMs = Math.max(0, Math.min(millis, SubscriberBacklog.PAUSE_MS_MAX));
         List<Pause> next = new ArrayList<>();
         next.add(
                 new Pause(filter, pauseMs, nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(2L * pauseMs + SLACK_MS)));

@@ -44,7 +44,7 @@ final class TargetTable {
         }
     }
 
-    synchronized void add(Target target) {
+    synchronized void add(LiveTarget target) {
         SubjectFilter filter = target.interest.filter();
         FilterTargets targets = filters.get(filter);
         if (targets == null) {
@@ -69,7 +69,7 @@ final class TargetTable {
     }
 
     /** The target must be in the table. */
-    synchronized void remove(Target target) {
+    synchronized void remove(LiveTarget target) {
         FilterTargets targets = filters.get(target.interest.filter());
         if (targets != null && targets.remove(target)) {
             filters.remove(target.interest.filter());

@@ -10,7 +10,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
-import io.holdfast.node.subject.router.Destinations.Destination;
+import io.holdfast.node.subject.router.SubjectDestinations.Destination;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
@@ -34,7 +34,7 @@ final class AwaitedMessages {
 
     private final Router router;
     private final RouterSession sender;
-    private final Destinations destinations;
+    private final SubjectDestinations destinations;
     private final SessionWrites writes;
     private final SessionStores stores;
 
@@ -53,7 +53,7 @@ final class AwaitedMessages {
     AwaitedMessages(
             Router router,
             RouterSession sender,
-            Destinations destinations,
+            SubjectDestinations destinations,
             SessionWrites writes,
             SessionStores stores) {
         this.router = router;

@@ -2,9 +2,9 @@ package io.holdfast.node.subject.router;
 
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.security.UserRates;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveReceiver;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class GuardedReceiver implements LiveReceiver {
                 || rates.countLive(user, (int) message.record().sizeInBytes())) {
             return receiver.receive(message, sender);
         }
-        Backlog backlog = receiver.backlog();
+        SubscriberBacklog backlog = receiver.backlog();
         if (backlog != null) {
             backlog.countDropped(1);
         }
@@ -51,7 +51,7 @@ final class GuardedReceiver implements LiveReceiver {
     }
 
     @Override
-    public @Nullable Backlog backlog() {
+    public @Nullable SubscriberBacklog backlog() {
         return receiver.backlog();
     }
 }

@@ -55,7 +55,7 @@ final class HomeWriter {
         }
     }
 
-    void add(TopicRow home, Unstored message) {
+    void add(TopicRow home, PendingRecord message) {
         TopicWriter writer = writers.get(home.getTopicId());
         if (writer == null) {
             writer = writers.computeIfAbsent(home.getTopicId(), id -> new TopicWriter(home, resources));

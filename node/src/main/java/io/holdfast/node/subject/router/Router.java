@@ -12,8 +12,8 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.security.UserRates;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.LiveBus;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +83,7 @@ public final class Router implements AutoCloseable {
         writer = new HomeWriter(
                 new TopicWriter.Resources(
                         id -> state.image().topic(id),
-                        new BatchSender(log, timer),
+                        new NodeBatchSender(log, timer),
                         node.config().limits(),
                         node.executor(),
                         timer),
@@ -105,7 +105,7 @@ public final class Router implements AutoCloseable {
     }
 
     /** See {@link LiveBus#openBacklog}. */
-    public Backlog openBacklog(Runnable discard) {
+    public SubscriberBacklog openBacklog(Runnable discard) {
         return bus.openBacklog(discard);
     }
 

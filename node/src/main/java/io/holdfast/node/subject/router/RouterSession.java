@@ -10,7 +10,7 @@ import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
 import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.PausableSender;
-import io.holdfast.node.subject.router.Destinations.Destination;
+import io.holdfast.node.subject.router.SubjectDestinations.Destination;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
@@ -31,12 +31,12 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     private final Supplier<RequestContext> contexts;
     private final Listener listener;
     private final SessionAccess access;
-    private final Destinations destinations;
+    private final SubjectDestinations destinations;
     private final SessionWrites writes;
     private final SessionStores stores;
     private final AwaitedMessages awaited;
     private final SessionSubscriptions subscriptions;
-    private final Pauses pauses;
+    private final PublisherBackpressure pauses;
 
     /** Learns what happens to the messages that the session has accepted without a result. */
     public interface Listener {
@@ -52,9 +52,9 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         this.contexts = contexts;
         this.listener = listener;
         access = new SessionAccess(router.node.access(), contexts, router::period);
-        destinations = new Destinations(router, access);
+        destinations = new SubjectDestinations(router, access);
         writes = new SessionWrites(router.writer, router.metrics, false);
-        pauses = new Pauses(router, contexts);
+        pauses = new PublisherBackpressure(router, contexts);
         stores = new SessionStores(router, writes);
         awaited = new AwaitedMessages(router, this, destinations, writes, stores);
         subscriptions = new SessionSubscriptions(router, access);
@@ -127,7 +127,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
      * yet, the user has exceeded a limit, or a subscriber is behind. The future never fails.
      */
     public @Nullable CompletableFuture<Void> pause() {
-        return Pauses.both(pauses.all(), stores.pause());
+        return PublisherBackpressure.both(pauses.all(), stores.pause());
     }
 
     /** For the bus. */
@@ -153,8 +153,8 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     }
 
     /** For messages that must be stored even if their subject has no home. */
-    public KeptMessages kept() {
-        return new KeptMessages(router, this, destinations, writes, stores, pauses);
+    public DurableMessages kept() {
+        return new DurableMessages(router, this, destinations, writes, stores, pauses);
     }
 
     /**

@@ -52,7 +52,7 @@ final class SessionWrites {
     }
 
     /**
-     * See {@link Unstored} for the parameters.
+     * See {@link PendingRecord} for the parameters.
      *
      * @throws Refusal if the node stops, or has no memory left
      */
@@ -70,7 +70,7 @@ final class SessionWrites {
             mine.open++;
             bytes += size;
         }
-        writer.add(home, new Unstored(subject, record, scheduled, result -> {
+        writer.add(home, new PendingRecord(subject, record, scheduled, result -> {
             (result.hasError() ? metrics.notStored : metrics.stored).inc();
             try {
                 onResult.accept(result);

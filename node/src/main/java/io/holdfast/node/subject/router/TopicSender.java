@@ -23,7 +23,7 @@ public final class TopicSender implements PausableSender {
     private final Router router;
     private final SessionAccess access;
     private final SessionWrites writes;
-    private final Pauses pauses;
+    private final PublisherBackpressure pauses;
     private volatile boolean wasAsked;
 
     /** @param contexts as for {@link Router#open} */
@@ -31,7 +31,7 @@ public final class TopicSender implements PausableSender {
         this.router = router;
         access = new SessionAccess(router.node.access(), contexts, router::period);
         writes = new SessionWrites(router.writer, router.metrics, true);
-        pauses = new Pauses(router, contexts);
+        pauses = new PublisherBackpressure(router, contexts);
     }
 
     /** @throws Refusal if the caller may not publish to the subject, or to this home of it */
@@ -49,7 +49,7 @@ public final class TopicSender implements PausableSender {
     }
 
     /**
-     * Stores a record once, after the earlier ones for this topic. Live subscribers do not get it. See {@link Unstored} for the parameters.
+     * Stores a record once, after the earlier ones for this topic. Live subscribers do not get it. See {@link PendingRecord} for the parameters.
      *
      * @throws Refusal OVERLOADED if the node has no memory left; UNAVAILABLE if it stops
      */

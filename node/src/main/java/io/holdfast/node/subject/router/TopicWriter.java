@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class TopicWriter {
     private final Resources resources;
     /** Guarded by this object, like all that follows. A partition has a line while it has messages. */
-    private final Map<Integer, PartitionLine> lines = new HashMap<>();
+    private final Map<Integer, PartitionWriteQueue> lines = new HashMap<>();
     /** The row by whose keys the messages are in their lines. */
     private TopicRow topic;
 
@@ -44,7 +44,7 @@ final class TopicWriter {
     record Resources(
             LongFunction<@Nullable TopicRow> topics, Sender sender, Limits limits, Executor executor, Timer timer) {}
 
-    /** See {@link BatchSender#send}. */
+    /** See {@link NodeBatchSender#send}. */
     interface Sender {
         CompletableFuture<List<PublishResult>> send(PublishRequest batch);
     }
@@ -55,8 +55,8 @@ final class TopicWriter {
         this.keys = TopicKeys.of(topic);
     }
 
-    void add(Unstored message) {
-        PartitionLine fresh;
+    void add(PendingRecord message) {
+        PartitionWriteQueue fresh;
         synchronized (this) {
             fresh = place(message);
         }
@@ -66,28 +66,28 @@ final class TopicWriter {
     }
 
     /** Returns the line if it is new. The caller must start it. */
-    private @Nullable PartitionLine place(Unstored message) {
+    private @Nullable PartitionWriteQueue place(PendingRecord message) {
         int partition = topic.getAssignmentsCount() == 1 ? 0 : keys.partition(message.key());
-        PartitionLine known = lines.get(partition);
+        PartitionWriteQueue known = lines.get(partition);
         if (known != null) {
             known.add(message);
             return null;
         }
-        PartitionLine line = new PartitionLine(partition);
+        PartitionWriteQueue line = new PartitionWriteQueue(partition);
         line.add(message);
         lines.put(partition, line);
         working++;
         return line;
     }
 
-    private void start(PartitionLine line) {
+    private void start(PartitionWriteQueue line) {
         resources.executor.execute(() -> next(line, resources.timer.nanoTime()));
     }
 
     /** @param sinceNanos when the line last had a result for a message */
-    private void next(PartitionLine line, long sinceNanos) {
-        List<Unstored> batch = List.of();
-        List<PartitionLine> fresh = List.of();
+    private void next(PartitionWriteQueue line, long sinceNanos) {
+        List<PendingRecord> batch = List.of();
+        List<PartitionWriteQueue> fresh = List.of();
         TopicRow row;
         synchronized (this) {
             TopicRow now = resources.topics.apply(topic.getTopicId());
@@ -123,14 +123,14 @@ final class TopicWriter {
     }
 
     /** Takes a line out of work. The last one places the messages that still wait, and returns their lines. */
-    private List<PartitionLine> stop(PartitionLine line, TopicRow now) {
+    private List<PartitionWriteQueue> stop(PartitionWriteQueue line, TopicRow now) {
         if (line.isEmpty()) {
             lines.remove(line.partition);
         }
         if (--working > 0 || (lines.isEmpty() && now == topic)) {
             return List.of();
         }
-        List<Unstored> waiting = new ArrayList<>();
+        List<PendingRecord> waiting = new ArrayList<>();
         lines.values().forEach(one -> waiting.addAll(one.takeAll()));
         lines.clear();
         topic = now;
@@ -139,7 +139,7 @@ final class TopicWriter {
         return List.copyOf(lines.values());
     }
 
-    private void send(PartitionLine line, TopicRow row, List<Unstored> batch, long sinceNanos) {
+    private void send(PartitionWriteQueue line, TopicRow row, List<PendingRecord> batch, long sinceNanos) {
         PublishRequest.Builder request = PublishRequest.newBuilder()
                 .setTopic(row.getName())
                 .setTopicId(row.getTopicId())
@@ -157,8 +157,12 @@ final class TopicWriter {
     }
 
     private void answered(
-            PartitionLine line, TopicRow row, List<Unstored> batch, List<PublishResult> results, long sinceNanos) {
-        List<Unstored> refused = new ArrayList<>();
+            PartitionWriteQueue line,
+            TopicRow row,
+            List<PendingRecord> batch,
+            List<PublishResult> results,
+            long sinceNanos) {
+        List<PendingRecord> refused = new ArrayList<>();
         ItemError error = null;
         for (int i = 0; i < batch.size(); i++) {
             if (results.get(i).hasError()) {
@@ -170,16 +174,16 @@ final class TopicWriter {
         }
         long now = resources.timer.nanoTime();
         boolean haveKeysMoved = error != null && error.getReason() == ErrorReason.ERROR_REASON_KEYS_MOVED;
-        if (haveKeysMoved && now - sinceNanos < BatchSender.PATIENCE.toNanos()) {
+        if (haveKeysMoved && now - sinceNanos < NodeBatchSender.PATIENCE.toNanos()) {
             putBack(line, refused, refused.size());
-            resources.timer.schedule(() -> next(line, sinceNanos), BatchSender.RETRY_NANOS);
+            resources.timer.schedule(() -> next(line, sinceNanos), NodeBatchSender.RETRY_NANOS);
             return;
         }
         if (error != null && refused.size() > 1 && mayBeOfOneRecord(error)) {
             putBack(line, refused, refused.size() / 2);
         } else if (error != null) {
             fail(refused, error);
-            if (haveKeysMoved || BatchSender.isTemporary(error)) {
+            if (haveKeysMoved || NodeBatchSender.isTemporary(error)) {
                 // The others have waited for the same partition.
                 fail(
                         takeAll(line),
@@ -191,7 +195,8 @@ final class TopicWriter {
                     && !FallbackTopic.NAME.equals(row.getName())) {
                 // Otherwise each of them would need a call of its own to be refused.
                 // The fallback topic can be full for single subjects.
-                List<Unstored> passedOver = takePassedOver(line, refused.get(0).isScheduled());
+                List<PendingRecord> passedOver =
+                        takePassedOver(line, refused.get(0).isScheduled());
                 fail(passedOver, error);
                 refused.addAll(passedOver);
             }
@@ -215,23 +220,23 @@ final class TopicWriter {
                 };
     }
 
-    private synchronized void putBack(PartitionLine line, List<Unstored> messages, int nextRecordsMax) {
+    private synchronized void putBack(PartitionWriteQueue line, List<PendingRecord> messages, int nextRecordsMax) {
         line.putBack(messages, nextRecordsMax);
     }
 
-    private synchronized List<Unstored> takeAll(PartitionLine line) {
+    private synchronized List<PendingRecord> takeAll(PartitionWriteQueue line) {
         return line.takeAll();
     }
 
-    private synchronized List<Unstored> takePassedOver(PartitionLine line, boolean scheduled) {
+    private synchronized List<PendingRecord> takePassedOver(PartitionWriteQueue line, boolean scheduled) {
         return line.takePassedOver(scheduled);
     }
 
-    private synchronized List<Unstored> takeFollowers(PartitionLine line, List<Unstored> refused) {
+    private synchronized List<PendingRecord> takeFollowers(PartitionWriteQueue line, List<PendingRecord> refused) {
         return line.takeFollowers(refused);
     }
 
-    private static void fail(List<Unstored> messages, ItemError error) {
+    private static void fail(List<PendingRecord> messages, ItemError error) {
         PublishResult result = PublishResult.newBuilder().setError(error).build();
         messages.forEach(message -> message.onResult().accept(result));
     }

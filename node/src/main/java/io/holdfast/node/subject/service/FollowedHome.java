@@ -2,8 +2,8 @@ package io.holdfast.node.subject.service;
 
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.follow.Follower;
 import io.holdfast.node.log.follow.HomeReads;
+import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.log.follow.PartitionEnds;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.RequestContext;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One topic that a subscription follows. One thread at a time. */
-final class FollowedHome implements Follower.ResponseSource {
+final class FollowedHome implements LogFollower.ResponseSource {
     private static final int READ_BYTES = 256 << 10;
 
     private final HomeSubjects subjects;
@@ -34,7 +34,7 @@ final class FollowedHome implements Follower.ResponseSource {
     private final HomeReads reads;
     private final PartitionEnds ends;
     private final Supplier<CompletableFuture<Void>> refresh;
-    private final Responses responses;
+    private final SubscribeResponses responses;
     private final HomeOrder order;
     private final Executor inOrder;
     private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>();
@@ -48,9 +48,9 @@ final class FollowedHome implements Follower.ResponseSource {
             TopicRow topic,
             HomeSubjects subjects,
             Map<Integer, Long> next,
-            Subscriptions.Shared shared,
+            SubscribeCalls.Shared shared,
             Supplier<CompletableFuture<Void>> refresh,
-            Responses responses,
+            SubscribeResponses responses,
             HomeOrder order,
             Executor inOrder) {
         this.topic = topic;
@@ -92,8 +92,8 @@ final class FollowedHome implements Follower.ResponseSource {
     }
 
     @Override
-    public Follower.@Nullable Parent parent(int partition) {
-        return Follower.Parent.of(topic, partition);
+    public LogFollower.@Nullable Parent parent(int partition) {
+        return LogFollower.Parent.of(topic, partition);
     }
 
     @Override

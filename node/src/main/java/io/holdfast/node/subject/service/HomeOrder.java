@@ -7,7 +7,7 @@ import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.follow.Follower;
+import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.subject.Subject;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class HomeOrder {
         long sinceMs();
 
         /** With its present offsets. Null if it does not follow the topic, or has stopped. */
-        Follower.@Nullable Source source(long topicId);
+        LogFollower.@Nullable Source source(long topicId);
 
         /** By partition, an offset after all records that were acknowledged before the call. */
         CompletableFuture<List<Long>> ends(long topicId);
@@ -193,12 +193,12 @@ public final class HomeOrder {
 
     /** Whether each partition of a topic is read up to its end, or up to a later record that is held back too. */
     private boolean isRead(long topicId, Ends known, Predicate<Hold> isLater) {
-        Follower.Source source = subscriber.source(topicId);
+        LogFollower.Source source = subscriber.source(topicId);
         List<Long> offsets = Objects.requireNonNull(known.byTopic.get(topicId));
         return source == null
                 || IntStream.range(0, offsets.size()).allMatch(partition -> {
                     // An added partition has only later records than the parent that it waits for.
-                    int first = Follower.firstToRead(source, partition);
+                    int first = LogFollower.firstToRead(source, partition);
                     Hold other = holds.get(GroupId.ofPartition(topicId, first));
                     return source.next().getOrDefault(partition, 0L) >= offsets.get(partition)
                             || (other != null

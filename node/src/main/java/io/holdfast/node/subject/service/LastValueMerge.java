@@ -1,7 +1,7 @@
 package io.holdfast.node.subject.service;
 
 import io.holdfast.node.request.Headers;
-import io.holdfast.node.response.Grant;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ReadLastValuesRequest;
 import io.holdfast.v1.ReadLastValuesResponse;
@@ -39,7 +39,7 @@ final class LastValueMerge {
 
     private final ReadLastValuesRequest template;
     private final Map<Integer, Long> ends;
-    private final BiFunction<ReadLastValuesRequest, Grant, CompletableFuture<ReadLastValuesResponse>> read;
+    private final BiFunction<ReadLastValuesRequest, MemoryGrant, CompletableFuture<ReadLastValuesResponse>> read;
     /** How many records to ask for, of each partition that can have more. */
     private final Map<Integer, Integer> asked = new HashMap<>();
 
@@ -53,7 +53,7 @@ final class LastValueMerge {
             TopicPartition topic,
             List<String> filters,
             Map<Integer, Long> ends,
-            BiFunction<ReadLastValuesRequest, Grant, CompletableFuture<ReadLastValuesResponse>> read) {
+            BiFunction<ReadLastValuesRequest, MemoryGrant, CompletableFuture<ReadLastValuesResponse>> read) {
         this.template = ReadLastValuesRequest.newBuilder()
                 .setPartition(topic)
                 .addAllSubjects(filters)
@@ -67,7 +67,7 @@ final class LastValueMerge {
         });
     }
 
-    /** After a failure, the same page can be asked for again. Fails as {@link Grant#need} if a record exceeds the size. */
+    /** After a failure, the same page can be asked for again. Fails as {@link MemoryGrant#need} if a record exceeds the size. */
     CompletableFuture<Page> page(@Nullable Subject after, long bytesMax) {
         Round round = new Round(after, bytesMax);
         CompletableFuture<?>[] readers = new CompletableFuture<?>[READS_MAX];
@@ -125,7 +125,7 @@ final class LastValueMerge {
         }
 
         private void readSome(ReadLastValuesRequest request, CompletableFuture<ReadLastValuesResponse> found) {
-            read.apply(request, Grant.upTo(bytesMax)).whenComplete((response, failure) -> {
+            read.apply(request, MemoryGrant.upTo(bytesMax)).whenComplete((response, failure) -> {
                 if (failure != null) {
                     found.completeExceptionally(failure);
                 } else if (response.getRecordsCount() > 0

@@ -2,9 +2,9 @@ package io.holdfast.node.subject.service;
 
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.response.ReadAllowance;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveReceiver;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.SubjectMessage;
@@ -22,15 +22,15 @@ final class LiveMessages {
     /** The memory of a message besides its bytes. */
     private static final int OBJECT_BYTES = 100;
 
-    private final Responses responses;
+    private final SubscribeResponses responses;
     private final Executor inOrder;
-    private final Backlog backlog;
+    private final SubscriberBacklog backlog;
     private final Queue<LiveMessage> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isSendDue = new AtomicBoolean();
     private boolean isRunning;
     private boolean awaitsMemory;
 
-    LiveMessages(Router router, Responses responses, Executor inOrder) {
+    LiveMessages(Router router, SubscribeResponses responses, Executor inOrder) {
         this.responses = responses;
         this.inOrder = inOrder;
         this.backlog = router.openBacklog(() -> inOrder.execute(this::discard));
@@ -65,7 +65,7 @@ final class LiveMessages {
             }
 
             @Override
-            public Backlog backlog() {
+            public SubscriberBacklog backlog() {
                 return backlog;
             }
         };
@@ -108,7 +108,7 @@ final class LiveMessages {
         long firstBytes = first.record().sizeInBytes();
         ReadAllowance memory = responses.context().allowance().forNextResponse();
         CompletableFuture<Long> granted = memory.read(
-                Responses.BYTES_MAX,
+                SubscribeResponses.BYTES_MAX,
                 ReadAllowance.WAIT_NANOS_UNLIMITED,
                 responses.context().cancelled(),
                 grant -> {

@@ -22,13 +22,13 @@ public final class SubjectServices implements AutoCloseable {
 
     private final NodeContext node;
     private final Router router;
-    private final Subscriptions subscriptions;
+    private final SubscribeCalls subscriptions;
 
     /** @param api for the reads of logs */
     public SubjectServices(NodeContext node, Router router, ApiCalls api) {
         this.node = node;
         this.router = router;
-        this.subscriptions = new Subscriptions(node, router, api);
+        this.subscriptions = new SubscribeCalls(node, router, api);
         node.api()
                 .add(ApiService.of(SubjectServiceGrpc.getServiceDescriptor())
                         .unary(SubjectServiceGrpc.getPublishMessagesMethod(), this::publish)

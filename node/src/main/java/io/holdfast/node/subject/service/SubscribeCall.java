@@ -30,24 +30,24 @@ final class SubscribeCall implements OpenCall {
     /** While at most this much waits for the socket, the next response is prepared. */
     private static final int READY_BYTES = 256 << 10;
 
-    private final Subscriptions.Shared shared;
+    private final SubscribeCalls.Shared shared;
     private final NodeContext node;
     private final RequestContext context;
     private final ResponseStream<SubscribeResponse> to;
     private final SubscribeRequest request;
     private final Consumer<SubscribeCall> onEnd;
     private final Executor steps;
-    private final Responses responses;
+    private final SubscribeResponses responses;
     private final LiveMessages live;
     private final RouterSession session;
 
-    private @Nullable Position position;
-    private @Nullable Following following;
+    private @Nullable SubscriberPosition position;
+    private @Nullable StoredSubscriptionReader following;
     private boolean isConfirmed;
     private boolean hasEnded;
 
     SubscribeCall(
-            Subscriptions.Shared shared,
+            SubscribeCalls.Shared shared,
             RequestContext context,
             SubscribeRequest request,
             ResponseStream<SubscribeResponse> to,
@@ -59,7 +59,7 @@ final class SubscribeCall implements OpenCall {
         this.to = to;
         this.onEnd = onEnd;
         this.steps = MoreExecutors.newSequentialExecutor(node.executor());
-        this.responses = new Responses(
+        this.responses = new SubscribeResponses(
                 context, to, request.getMessagePositions(), () -> position == null ? "" : position.text());
         this.live = new LiveMessages(shared.router(), responses, this::inOrder);
         this.session = shared.router()
@@ -98,8 +98,9 @@ final class SubscribeCall implements OpenCall {
         String group = request.getGroup().isEmpty() ? null : request.getGroup();
         boolean isLive = request.getLive() || group != null;
         check(filters, isLive);
-        int scope = Position.scope(node.state().publicClusterId(), filters);
-        Position resumed = request.getAfter().isEmpty() ? null : Position.parse(request.getAfter(), scope);
+        int scope = SubscriberPosition.scope(node.state().publicClusterId(), filters);
+        SubscriberPosition resumed =
+                request.getAfter().isEmpty() ? null : SubscriberPosition.parse(request.getAfter(), scope);
         HomeAccess access = new HomeAccess(node, context, filters, resumed == null);
         for (int i = 0; i < filters.size(); i++) {
             session.subscribe(
@@ -113,7 +114,7 @@ final class SubscribeCall implements OpenCall {
             session.synced().thenRun(() -> inOrder(this::confirm));
             return;
         }
-        Position from = resumed == null ? firstPosition(scope) : resumed;
+        SubscriberPosition from = resumed == null ? firstPosition(scope) : resumed;
         // A node that cannot refresh its metadata still delivers live messages, and finds the other homes later.
         CompletableFuture.allOf(session.synced(), shared.refresh().refreshed())
                 .whenComplete((ok, failure) -> inOrder(() -> follow(access, from)));
@@ -135,21 +136,21 @@ final class SubscribeCall implements OpenCall {
         }
     }
 
-    private Position firstPosition(int scope) {
+    private SubscriberPosition firstPosition(int scope) {
         Start start = request.getStart();
         long sinceMs = System.currentTimeMillis() - HomeSubjects.CLOCK_MARGIN_MS;
         if (start.hasTime() || start.hasEarliest()) {
             sinceMs = Math.max(0, Math.min(sinceMs, Headers.millis(start.getTime())));
         }
-        Position first = new Position(scope, sinceMs);
+        SubscriberPosition first = new SubscriberPosition(scope, sinceMs);
         first.continueLastValues(request.getLastValues() ? 1 : 0, null);
         return first;
     }
 
-    private void follow(HomeAccess access, Position from) {
+    private void follow(HomeAccess access, SubscriberPosition from) {
         MetadataImage image = node.state().image();
         position = from;
-        following = new Following(shared, access, from, responses, this::inOrder, this::fail);
+        following = new StoredSubscriptionReader(shared, access, from, responses, this::inOrder, this::fail);
         following.update(image);
         if (!request.getAfter().isEmpty()) {
             confirm();

@@ -34,8 +34,8 @@ class JsonTest {
                 .build(type, typed());
     }
 
-    private static TypedValues typed() {
-        return new TypedValues("", Instant.parse("2026-12-26T12:00:00Z"));
+    private static ReadableValues typed() {
+        return new ReadableValues("", Instant.parse("2026-12-26T12:00:00Z"));
     }
 
     private static Record record(String json) {
@@ -126,7 +126,7 @@ class JsonTest {
 
     @Test
     void shouldUseTheZoneOfTheRequestAndSaySo() {
-        TypedValues berlin = new TypedValues("Europe/Berlin", Instant.EPOCH);
+        ReadableValues berlin = new ReadableValues("Europe/Berlin", Instant.EPOCH);
         RequestJson request = RequestJson.empty(ReadRequest.getDescriptor());
         request.set("start", List.of("1970-01-01 02:00"));
 

@@ -25,7 +25,7 @@ class PlainRecordTest {
     private static Record record(String query, byte[] body) {
         RequestHead head = head(query, "text/plain");
         return PlainRecord.request(PublishRequest.getDescriptor(), head, body)
-                .build(PublishRequest.getDefaultInstance(), TypedValues.of(head))
+                .build(PublishRequest.getDefaultInstance(), ReadableValues.of(head))
                 .getRecords(0);
     }
 

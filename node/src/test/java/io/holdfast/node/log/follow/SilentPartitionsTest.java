@@ -19,7 +19,7 @@ class SilentPartitionsTest {
     private static final Refusal NO_ANSWER = Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "no answer");
 
     private final List<CompletableFuture<?>> probes = new ArrayList<>();
-    private final Turns turns = new Turns(1, Runnable::run);
+    private final ConcurrencyLimit turns = new ConcurrencyLimit(1, Runnable::run);
     private final SilentPartitions silent = new SilentPartitions(partition -> {
         probes.add(new CompletableFuture<>());
         return probes.get(probes.size() - 1);

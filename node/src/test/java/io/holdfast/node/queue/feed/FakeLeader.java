@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The leader of a queue with one partition and one feed. Requests and answers are tasks of {@link Steps}. */
-final class FakeLeader implements Leaders {
+final class FakeLeader implements FeedLeaders {
     /** Make the values larger. */
     int leadingZeros;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.TestSocket;
 import io.holdfast.node.response.ResponseBudget;
@@ -58,7 +58,7 @@ class FeedMemoryTest {
     }
 
     private TestConsumer consume(Feed feed, TestSocket socket) {
-        TestConsumer consumer = new TestConsumer(feed, new ConsumerTerms("c", false, 0, List.of()), socket);
+        TestConsumer consumer = new TestConsumer(feed, new ConsumerOptions("c", false, 0, List.of()), socket);
         consumers.add(consumer);
         steps.runAll();
         return consumer;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.QueueConsumer;
@@ -39,7 +39,7 @@ class FeedTest {
     void shouldServeConsumersInTurnAndHigherPrioritiesFirst() {
         TestConsumer first = new TestConsumer(feed);
         TestConsumer second = new TestConsumer(feed);
-        TestConsumer preferred = new TestConsumer(feed, new ConsumerTerms("c", false, 5, List.of(new Credit(2))));
+        TestConsumer preferred = new TestConsumer(feed, new ConsumerOptions("c", false, 5, List.of(new Credit(2))));
 
         append(leader, 5);
         append(leader, 1);
@@ -107,7 +107,10 @@ class FeedTest {
         };
 
         CompletableFuture<Integer> knownAtAdmission = feed.consume(
-                        QueueName.NONE, new ConsumerTerms("c", false, 0, List.of()), null, new TestSocket().connection)
+                        QueueName.NONE,
+                        new ConsumerOptions("c", false, 0, List.of()),
+                        null,
+                        new TestSocket().connection)
                 .thenApply(consumer -> leader.attendance.getConsumers());
         steps.runAll();
 
@@ -209,13 +212,13 @@ class FeedTest {
     void shouldTakeLittleForAConnectionWithoutRoomAndGiveItBackOnCancel() {
         TestConsumer stalled = new TestConsumer(feed);
         stalled.room = new CompletableFuture<>();
-        append(leader, 5 * Rotation.RECORDS_MAX);
-        assertThat(leader.leased).hasSize(2 * Rotation.RECORDS_MAX);
+        append(leader, 5 * FeedDispatcher.RECORDS_MAX);
+        assertThat(leader.leased).hasSize(2 * FeedDispatcher.RECORDS_MAX);
 
         CompletableFuture<Integer> cancelled = stalled.running.join().cancel().thenApply(ok -> leader.leased.size());
         steps.runAll();
 
-        assertThat(cancelled).isCompletedWithValue(Rotation.RECORDS_MAX);
+        assertThat(cancelled).isCompletedWithValue(FeedDispatcher.RECORDS_MAX);
         assertThat(leader.attendance.getConsumers()).isZero();
     }
 
@@ -260,7 +263,7 @@ class FeedTest {
 
     @Test
     void shouldRefuseAConsumerBesideAnExclusiveOne() {
-        new TestConsumer(feed, new ConsumerTerms("c", true, 0, List.of()));
+        new TestConsumer(feed, new ConsumerOptions("c", true, 0, List.of()));
         TestConsumer second = new TestConsumer(feed);
 
         steps.runAll();

@@ -1,7 +1,7 @@
 package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
@@ -23,14 +23,14 @@ final class TestConsumer implements MessageReceiver {
     CompletableFuture<?> room = CompletableFuture.completedFuture(null);
 
     TestConsumer(Feed feed, Credit... credits) {
-        this(feed, new ConsumerTerms("c", false, 0, List.of(credits)));
+        this(feed, new ConsumerOptions("c", false, 0, List.of(credits)));
     }
 
-    TestConsumer(Feed feed, ConsumerTerms terms) {
+    TestConsumer(Feed feed, ConsumerOptions terms) {
         this(feed, terms, new TestSocket());
     }
 
-    TestConsumer(Feed feed, ConsumerTerms terms, TestSocket socket) {
+    TestConsumer(Feed feed, ConsumerOptions terms, TestSocket socket) {
         running = feed.consume(new QueueName("q", true, false), terms, this, socket.connection);
     }
 

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReasonCountsTest {
-    private static Letter letter(String reason) {
-        return new Letter(StoredRecord.newBuilder()
+    private static StoredDeadLetter letter(String reason) {
+        return new StoredDeadLetter(StoredRecord.newBuilder()
                 .setRecord(Record.newBuilder()
                         .addHeaders(Header.newBuilder()
                                 .setName("holdfast-dlq-reason")
@@ -61,7 +61,7 @@ class ReasonCountsTest {
     void shouldTellTheEarliestAndTheLatestTime() {
         ReasonCounts counts = new ReasonCounts(DeadLetterCounts.getDefaultInstance());
         for (int second : List.of(5, 9, 1, 4)) {
-            counts.add(new Letter(StoredRecord.newBuilder()
+            counts.add(new StoredDeadLetter(StoredRecord.newBuilder()
                     .setAppendTime(Timestamps.fromSeconds(second))
                     .build()));
         }

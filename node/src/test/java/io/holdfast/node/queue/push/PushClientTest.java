@@ -83,7 +83,7 @@ class PushClientTest {
         socket.getOutputStream().write(lines.replace("|", "\r\n").getBytes(UTF_8));
     }
 
-    private Answer post(String base) {
+    private PushResult post(String base) {
         PushRequest request = PushRequestTest.request(
                 base + ":" + server.getLocalPort(), PushFormat.PUSH_FORMAT_RAW, Record.newBuilder());
         return CompletableFuture.completedFuture(request)
@@ -105,7 +105,7 @@ class PushClientTest {
     void shouldJudgeAResponseByItsStatus(String response, String text, boolean isSuccess) throws IOException {
         serve(new ServerSocket(), socket -> answer(socket, response));
 
-        assertThat(post("http://127.0.0.1")).returns(text, Answer::text).returns(isSuccess, Answer::isSuccess);
+        assertThat(post("http://127.0.0.1")).returns(text, PushResult::text).returns(isSuccess, PushResult::isSuccess);
         assertThat(connections).hasValue(1);
     }
 

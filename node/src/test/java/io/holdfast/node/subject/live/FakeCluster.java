@@ -22,7 +22,7 @@ final class FakeCluster {
 
     private final List<LiveBus> buses = new ArrayList<>();
     private final List<MetricRegistry> registries = new ArrayList<>();
-    private final Map<List<Integer>, Peer> peers = new HashMap<>();
+    private final Map<List<Integer>, LivePeer> peers = new HashMap<>();
     private final Map<List<Integer>, End> current = new HashMap<>();
     private final List<End> ends = new ArrayList<>();
     private long nanos;
@@ -53,15 +53,15 @@ final class FakeCluster {
     final class End implements Wire {
         final Queue<LinkBatch> outgoing = new ArrayDeque<>();
         private final Queue<Runnable> tasks = new ArrayDeque<>();
-        private final Peer peer;
-        private final Link link;
+        private final LivePeer peer;
+        private final LiveLink link;
         private End other = this;
         /** What it sends stays on the way. */
         boolean isHeld;
 
         private boolean isClosed;
 
-        End(Peer peer) {
+        End(LivePeer peer) {
             this.peer = peer;
             link = peer.linked(this, 4 << 20);
         }

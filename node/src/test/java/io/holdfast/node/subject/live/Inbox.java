@@ -17,7 +17,7 @@ final class Inbox implements LiveReceiver {
     final Queue<Subject> unanswered = new ConcurrentLinkedQueue<>();
     final LiveSubscription subscription;
     volatile boolean declines;
-    volatile @Nullable Backlog backlog;
+    volatile @Nullable SubscriberBacklog backlog;
 
     Inbox(LiveBus bus, String filter) {
         this(bus, filter, null, false);
@@ -59,7 +59,7 @@ final class Inbox implements LiveReceiver {
         if (declines || equals(sender)) {
             return false;
         }
-        Backlog pending = backlog;
+        SubscriberBacklog pending = backlog;
         if (pending == null || pending.offer(message.record().sizeInBytes())) {
             messages.add(message);
         }
@@ -72,7 +72,7 @@ final class Inbox implements LiveReceiver {
     }
 
     @Override
-    public @Nullable Backlog backlog() {
+    public @Nullable SubscriberBacklog backlog() {
         return backlog;
     }
 }

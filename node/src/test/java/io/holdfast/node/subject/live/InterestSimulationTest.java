@@ -102,7 +102,7 @@ class InterestSimulationTest {
 
         /** Links that still work stay, so that their changes are checked too. */
         private void heal() {
-            cluster.pass(2 * Peer.SILENT_TICKS_MAX);
+            cluster.pass(2 * LivePeer.SILENT_TICKS_MAX);
             for (int node = 0; node < NODES; node++) {
                 for (int other = 0; other < node; other++) {
                     if (!cluster.isLinked(node, other)) {

@@ -31,7 +31,7 @@ class LinkDialerTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final LiveBus lower = bus();
     private final LiveBus higher = bus();
-    private final Peer lowerAsPeer = higher.addPeer(1);
+    private final LivePeer lowerAsPeer = higher.addPeer(1);
     private final Server server;
     private final LinkDialer dialer;
     private volatile boolean hasService = true;
@@ -128,7 +128,7 @@ class LinkDialerTest {
     void shouldOpenANewStreamWhenTheOtherNodeEndsTheOld() throws InterruptedException {
         dialer.dialNow();
         awaitLink();
-        Link first = lowerAsPeer.link();
+        LiveLink first = lowerAsPeer.link();
 
         while (first != null && first.equals(lowerAsPeer.link())) {
             lowerAsPeer.tick();

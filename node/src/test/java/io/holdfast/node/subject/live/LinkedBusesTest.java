@@ -83,7 +83,7 @@ class LinkedBusesTest {
         assertThat(wanted).containsExactly(SubjectFilter.parse("a.>"));
         assertThat(announced).isNotDone();
 
-        cluster.pass(Peer.SILENT_TICKS_MAX);
+        cluster.pass(LivePeer.SILENT_TICKS_MAX);
         assertThat(announced).isDone();
         assertThat(cluster.isLinked(0, 1)).isTrue();
     }
@@ -121,7 +121,7 @@ class LinkedBusesTest {
 
     @Test
     void shouldPreferOtherNodesToALocalMemberThatLosesMessages() {
-        Backlog full = here.openBacklog(() -> {});
+        SubscriberBacklog full = here.openBacklog(() -> {});
         full.offer(64 << 20);
         assertThat(full.offer(1)).isFalse();
         Inbox local = new Inbox(here, "a", "g");
@@ -192,7 +192,7 @@ class LinkedBusesTest {
         assertThat(replies.unanswered).hasSize(1);
         assertThat(cluster.count(0, "dropped.between.nodes")).isEqualTo(2);
 
-        cluster.pass(Peer.FORGET_TICKS);
+        cluster.pass(LivePeer.FORGET_TICKS);
         assertThat(here.wantsByName(Subject.parse("service"))).isFalse();
     }
 
@@ -292,7 +292,7 @@ class LinkedBusesTest {
 
     @Test
     void shouldPauseOnlyThePublishersOfARemoteSubscriberThatIsBehind() {
-        Backlog backlog = near.openBacklog(() -> {});
+        SubscriberBacklog backlog = near.openBacklog(() -> {});
         backlog.offer(48 << 20);
         new Inbox(near, "slow.*").backlog = backlog;
         new Inbox(near, "fast");

@@ -99,7 +99,7 @@ class LiveBusTest {
     void shouldPreferMembersThatKeepUp() {
         Inbox behind = new Inbox(bus, "a", "g");
         Inbox other = new Inbox(bus, "a", "g");
-        Backlog backlog = bus.openBacklog(() -> {});
+        SubscriberBacklog backlog = bus.openBacklog(() -> {});
         backlog.offer(40 << 20);
         behind.backlog = backlog;
 

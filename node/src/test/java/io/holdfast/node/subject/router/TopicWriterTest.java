@@ -51,11 +51,11 @@ class TopicWriterTest {
 
     private TopicWriter writer() {
         return new TopicWriter(
-                topic, new TopicWriter.Resources(id -> topic, new BatchSender(log, time), LIMITS, time, time));
+                topic, new TopicWriter.Resources(id -> topic, new NodeBatchSender(log, time), LIMITS, time, time));
     }
 
     private void add(String subject, String value) {
-        writer.add(new Unstored(
+        writer.add(new PendingRecord(
                 Subject.parse(subject),
                 new LogRecord(1, null, value.getBytes(UTF_8)),
                 null,
@@ -63,7 +63,7 @@ class TopicWriterTest {
     }
 
     private Call onlyCall() {
-        time.pass(Duration.ofNanos(BatchSender.RETRY_NANOS));
+        time.pass(Duration.ofNanos(NodeBatchSender.RETRY_NANOS));
         assertThat(log.calls).hasSize(1);
         return log.calls.remove(0);
     }
@@ -136,7 +136,7 @@ class TopicWriterTest {
         add("orders.a", "sent");
         Call call = onlyCall();
         add("orders.a", "waiting");
-        time.pass(BatchSender.PATIENCE);
+        time.pass(NodeBatchSender.PATIENCE);
 
         call.answer().completeExceptionally(FakeHomeLog.NO_ANSWER);
         time.run();
@@ -240,7 +240,7 @@ class TopicWriterTest {
         topic = topic((int) Math.max(log.keysVersion, topic.getAssignmentsCount()));
         for (int round = 0; round < 5; round++) {
             log.answerAll(time);
-            time.pass(Duration.ofNanos(BatchSender.RETRY_NANOS));
+            time.pass(Duration.ofNanos(NodeBatchSender.RETRY_NANOS));
         }
         late.forEach(log::apply);
         return sent;

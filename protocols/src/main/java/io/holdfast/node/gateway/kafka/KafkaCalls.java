@@ -28,7 +28,7 @@ import io.holdfast.node.gateway.kafka.transaction.KafkaTransactionViews;
 import io.holdfast.node.gateway.kafka.transaction.KafkaTransactions;
 import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
 import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
-import io.holdfast.node.gateway.kafka.wire.Coordinators;
+import io.holdfast.node.gateway.kafka.wire.FindCoordinatorResponses;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
@@ -291,10 +291,10 @@ final class KafkaCalls {
 
     private CompletableFuture<FindCoordinatorResponseData> findCoordinator(
             RequestContext context, FindCoordinatorRequestData request, short version) {
-        return Coordinators.answer(request, version, key -> switch (request.keyType()) {
-            case Coordinators.OF_GROUP -> groups.coordinator(context, key);
-            case Coordinators.OF_TRANSACTION -> transactions.coordinator(context, key);
-            default -> CompletableFuture.completedFuture(Coordinators.none(KafkaErrors.INVALID_REQUEST));
+        return FindCoordinatorResponses.answer(request, version, key -> switch (request.keyType()) {
+            case FindCoordinatorResponses.OF_GROUP -> groups.coordinator(context, key);
+            case FindCoordinatorResponses.OF_TRANSACTION -> transactions.coordinator(context, key);
+            default -> CompletableFuture.completedFuture(FindCoordinatorResponses.none(KafkaErrors.INVALID_REQUEST));
         });
     }
 

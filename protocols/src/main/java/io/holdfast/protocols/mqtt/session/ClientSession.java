@@ -2,14 +2,14 @@ package io.holdfast.protocols.mqtt.session;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.subject.router.RouterSession;
-import io.holdfast.protocols.mqtt.session.client.Answer;
+import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
+import io.holdfast.protocols.mqtt.session.client.DeliveryAck;
 import io.holdfast.protocols.mqtt.session.client.Publication;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.session.client.SessionListener;
 import io.holdfast.protocols.mqtt.session.client.SessionRequest;
-import io.holdfast.protocols.mqtt.session.client.Subscription;
 import io.holdfast.protocols.mqtt.session.delivery.SessionDelivery;
-import io.holdfast.protocols.mqtt.session.publish.Publisher;
+import io.holdfast.protocols.mqtt.session.publish.SessionPublisher;
 import io.holdfast.protocols.mqtt.session.store.OwnedSession;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClientSession {
     private final OwnedSession owned;
     private final RouterSession router;
-    private final Publisher publisher;
+    private final SessionPublisher publisher;
     private final SessionDelivery delivery;
     private final UnreleasedIds unreleased = new UnreleasedIds();
 
-    ClientSession(OwnedSession owned, RouterSession router, Publisher publisher, SessionDelivery delivery) {
+    ClientSession(OwnedSession owned, RouterSession router, SessionPublisher publisher, SessionDelivery delivery) {
         this.owned = owned;
         this.router = router;
         this.publisher = publisher;
@@ -80,18 +80,18 @@ public final class ClientSession {
         return publisher.pause();
     }
 
-    /** See {@link Publisher#settled}. */
+    /** See {@link SessionPublisher#settled}. */
     public CompletableFuture<Void> settled() {
         return publisher.settled();
     }
 
     /** The QoS that a subscription gets. */
-    public static Qos granted(Subscription subscription) {
+    public static Qos granted(ClientSubscription subscription) {
         return SessionDelivery.granted(subscription);
     }
 
     /** See {@link SessionDelivery#subscribe}. */
-    public List<CompletableFuture<Runnable>> subscribe(List<Subscription> subscriptions) {
+    public List<CompletableFuture<Runnable>> subscribe(List<ClientSubscription> subscriptions) {
         return delivery.subscribe(subscriptions);
     }
 
@@ -105,7 +105,7 @@ public final class ClientSession {
     }
 
     /** See {@link SessionDelivery#answered}. */
-    public boolean answered(int packetId, Answer answer) {
+    public boolean answered(int packetId, DeliveryAck answer) {
         return delivery.answered(packetId, answer);
     }
 

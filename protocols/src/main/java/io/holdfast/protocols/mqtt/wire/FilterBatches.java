@@ -21,7 +21,7 @@ final class FilterBatches<F, R> {
     /** The connection reads no further packet while so many filters wait. */
     static final int BATCH_FILTERS = 1_000;
 
-    private final Peer peer;
+    private final MqttContext peer;
     private final Function<List<F>, List<CompletableFuture<R>>> change;
     private final Deque<Packet<F, R>> packets = new ArrayDeque<>(0);
     private int waitingFilters;
@@ -33,7 +33,7 @@ final class FilterBatches<F, R> {
         }
     }
 
-    FilterBatches(Peer peer, Function<List<F>, List<CompletableFuture<R>>> change) {
+    FilterBatches(MqttContext peer, Function<List<F>, List<CompletableFuture<R>>> change) {
         this.peer = peer;
         this.change = change;
     }

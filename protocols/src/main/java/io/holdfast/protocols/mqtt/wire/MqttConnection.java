@@ -4,7 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.mqtt.session.ClientSession;
-import io.holdfast.protocols.mqtt.session.client.Ending;
+import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
@@ -30,10 +30,10 @@ final class MqttConnection implements CommandConnection.Protocol {
     private final BooleanSupplier isDraining;
 
     /** Null until the version is known. */
-    private @Nullable Replies replies;
+    private @Nullable ReplyPackets replies;
 
     // Null until the client is connected.
-    private @Nullable Peer peer;
+    private @Nullable MqttContext peer;
     private @Nullable MqttSession session;
 
     private boolean isRefused;
@@ -69,16 +69,16 @@ final class MqttConnection implements CommandConnection.Protocol {
             return 0;
         }
         try {
-            int size = session == null ? connectBytes(arrived) : checked(Codec.packetBytes(arrived));
+            int size = session == null ? connectBytes(arrived) : checked(MqttCodec.packetBytes(arrived));
             if (size == 0 || size > arrived.readableBytes()) {
                 return size;
             }
             if (session == null) {
-                connect(Connect.of(arrived.readSlice(size)));
+                connect(ConnectPacket.of(arrived.readSlice(size)));
             } else {
                 session.handle(arrived.readSlice(size));
             }
-        } catch (ProtocolError e) {
+        } catch (MqttError e) {
             fail(e.code, e.detail);
             arrived.skipBytes(arrived.readableBytes());
         } catch (Refusal e) {
@@ -89,31 +89,31 @@ final class MqttConnection implements CommandConnection.Protocol {
 
     /** 0 until the bytes show the version, in which the client must be refused. */
     private int connectBytes(ByteBuf arrived) {
-        if (!Codec.isConnect(arrived)) {
-            throw ProtocolError.violation("send CONNECT first");
+        if (!MqttCodec.isConnect(arrived)) {
+            throw MqttError.violation("send CONNECT first");
         }
-        int size = Codec.packetBytes(arrived);
-        if (size == 0 || arrived.readableBytes() < Math.min(size, Connect.HEAD_BYTES)) {
+        int size = MqttCodec.packetBytes(arrived);
+        if (size == 0 || arrived.readableBytes() < Math.min(size, ConnectPacket.HEAD_BYTES)) {
             return 0;
         }
-        replies = new Replies(Connect.versionOfRefusal(arrived), Long.MAX_VALUE, true);
+        replies = new ReplyPackets(ConnectPacket.versionOfRefusal(arrived), Long.MAX_VALUE, true);
         return checked(size);
     }
 
     private int checked(int packetBytes) {
         if (packetBytes > shared.packetBytesMax()) {
-            throw new ProtocolError(
+            throw new MqttError(
                     ReasonCode.PACKET_TOO_LARGE,
                     "send packets of at most " + shared.packetBytesMax() + " bytes: this one has " + packetBytes);
         }
         return packetBytes;
     }
 
-    private void connect(Connect connect) {
-        Replies agreed = new Replies(connect.version(), connect.packetBytesMax(), connect.wantsProblems());
+    private void connect(ConnectPacket connect) {
+        ReplyPackets agreed = new ReplyPackets(connect.version(), connect.packetBytesMax(), connect.wantsProblems());
         replies = agreed;
         if (connected(connect, agreed, false).length > connect.packetBytesMax()) {
-            throw new ProtocolError(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "accept larger packets");
+            throw new MqttError(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "accept larger packets");
         }
         if (isDraining.getAsBoolean()) {
             stop();
@@ -131,13 +131,13 @@ final class MqttConnection implements CommandConnection.Protocol {
         });
     }
 
-    private byte[] connected(Connect connect, Replies agreed, boolean isResumed) {
+    private byte[] connected(ConnectPacket connect, ReplyPackets agreed, boolean isResumed) {
         String assignedId = connect.hasAssignedId() ? connect.request().clientId() : null;
         return agreed.connected(isResumed, assignedId, shared.packetBytesMax());
     }
 
-    private void open(Connect connect, Replies agreed) {
-        Outbound outbound = new Outbound(connection, agreed, shared, this::ended);
+    private void open(ConnectPacket connect, ReplyPackets agreed) {
+        MqttOutput outbound = new MqttOutput(connection, agreed, shared, this::ended);
         CompletableFuture<ClientSession> opened =
                 shared.sessions().open(connection::context, connect.request(), outbound);
         connection.pauseUntil(opened.whenCompleteAsync(
@@ -152,8 +152,8 @@ final class MqttConnection implements CommandConnection.Protocol {
                 connection.loop()));
     }
 
-    private void start(Connect connect, Replies agreed, ClientSession opened) {
-        Peer started = new Peer(connection, opened, connect.request(), agreed, shared.metrics());
+    private void start(ConnectPacket connect, ReplyPackets agreed, ClientSession opened) {
+        MqttContext started = new MqttContext(connection, opened, connect.request(), agreed, shared.metrics());
         if (isRefused) {
             started.closed();
             return;
@@ -192,7 +192,7 @@ final class MqttConnection implements CommandConnection.Protocol {
         }
         isRefused = true;
         shared.metrics().errors().inc();
-        LOG.info("refusing the MQTT client at {}: {}", connection.socket().address(), Replies.printable(detail));
+        LOG.info("refusing the MQTT client at {}: {}", connection.socket().address(), ReplyPackets.printable(detail));
         byte[] packet = replies == null ? null : replies.refused(code, detail);
         if (packet != null) {
             connection.output().answer(packet);
@@ -200,7 +200,7 @@ final class MqttConnection implements CommandConnection.Protocol {
         connection.close();
     }
 
-    private void ended(Ending why, String detail) {
+    private void ended(DisconnectReason why, String detail) {
         if (peer == null) {
             refuse(ReasonCode.SERVER_BUSY, detail);
         } else {

@@ -6,13 +6,13 @@ import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
-import io.holdfast.node.gateway.WebSocketUse;
-import io.holdfast.protocols.mqtt.session.Sessions;
+import io.holdfast.node.gateway.WebSocketBinding;
+import io.holdfast.protocols.mqtt.session.ClientSessions;
 import java.util.List;
 
 /** Serves clients that speak MQTT, on its own port and over WebSocket. */
 public final class MqttGateway implements CommandGateway {
-    private static final WebSocketUse WEB_SOCKET = new WebSocketUse(List.of("mqtt", "mqttv3.1"), false);
+    private static final WebSocketBinding WEB_SOCKET = new WebSocketBinding(List.of("mqtt", "mqttv3.1"), false);
 
     private final Shared shared;
     private final OpenConnections<MqttConnection> connections;
@@ -22,7 +22,7 @@ public final class MqttGateway implements CommandGateway {
      *
      * @param packetBytesMax of a packet that a client sends. The core checks the exact limit of a message
      */
-    record Shared(Sessions sessions, int packetBytesMax, GatewayMetrics metrics, SysValues sys) {}
+    record Shared(ClientSessions sessions, int packetBytesMax, GatewayMetrics metrics, SysValues sys) {}
 
     public MqttGateway(GatewayContext gateway) {
         GatewayMetrics metrics = gateway.newMetrics(Setting.LISTEN_MQTT_PORT.gateway());
@@ -40,7 +40,7 @@ public final class MqttGateway implements CommandGateway {
     }
 
     @Override
-    public WebSocketUse webSocket() {
+    public WebSocketBinding webSocket() {
         return WEB_SOCKET;
     }
 

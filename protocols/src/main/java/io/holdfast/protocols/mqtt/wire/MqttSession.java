@@ -1,7 +1,7 @@
 package io.holdfast.protocols.mqtt.wire;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.protocols.mqtt.session.client.Answer;
+import io.holdfast.protocols.mqtt.session.client.DeliveryAck;
 import io.holdfast.protocols.mqtt.wire.SentProperties.Place;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttMessage;
@@ -18,14 +18,14 @@ final class MqttSession {
     private static final int STEP_BYTES_BEFORE_V5 = 4;
     private static final int DISCONNECT_BYTES_BEFORE_V5 = 2;
 
-    private final Peer peer;
-    private final Publishes publishes;
-    private final Subscribes subscribes;
+    private final MqttContext peer;
+    private final PublishHandler publishes;
+    private final SubscribeHandler subscribes;
 
-    MqttSession(Peer peer, boolean isBridge) {
+    MqttSession(MqttContext peer, boolean isBridge) {
         this.peer = peer;
-        this.publishes = new Publishes(peer);
-        this.subscribes = new Subscribes(peer, isBridge);
+        this.publishes = new PublishHandler(peer);
+        this.subscribes = new SubscribeHandler(peer, isBridge);
     }
 
     /** Returns true, and pauses the connection, if the first packet must wait for changes of subscriptions. Acknowledgements never wait. */
@@ -40,11 +40,11 @@ final class MqttSession {
     }
 
     /**
-     * @throws ProtocolError if the packet breaks a rule
+     * @throws MqttError if the packet breaks a rule
      * @throws Refusal if the core refuses a packet that has no answer
      */
     void handle(ByteBuf bytes) {
-        MqttMessage packet = Codec.decode(bytes, peer.replies.version());
+        MqttMessage packet = MqttCodec.decode(bytes, peer.replies.version());
         MqttMessageType type = packet.fixedHeader().messageType();
         switch (type) {
             case PUBLISH -> publishes.publish((MqttPublishMessage) packet);
@@ -60,14 +60,14 @@ final class MqttSession {
                 var header = (MqttReasonCodeAndPropertiesVariableHeader) packet.variableHeader();
                 peer.leave(header.reasonCode() != ReasonCode.SUCCESS.value, Place.DISCONNECT.read(header.properties()));
             }
-            default -> throw ProtocolError.violation("the node expects no " + type);
+            default -> throw MqttError.violation("the node expects no " + type);
         }
     }
 
     /** The decoder reads a reason code in any version. */
     private void checkSizeBeforeV5(ByteBuf bytes, int size) {
         if (!peer.replies.isV5() && bytes.readableBytes() > size) {
-            throw ProtocolError.malformed("the packet has bytes after its last field");
+            throw MqttError.malformed("the packet has bytes after its last field");
         }
     }
 
@@ -78,24 +78,24 @@ final class MqttSession {
             publishes.release(packetId);
             return;
         }
-        Answer answer = answer(type, Byte.toUnsignedInt(header.reasonCode()) >= ReasonCode.FAILURE_MIN);
+        DeliveryAck answer = answer(type, Byte.toUnsignedInt(header.reasonCode()) >= ReasonCode.FAILURE_MIN);
         boolean isKnown;
         try {
             isKnown = peer.session.answered(packetId, answer);
         } catch (Refusal e) {
-            throw ProtocolError.violation(e.message());
+            throw MqttError.violation(e.message());
         }
-        if (!isKnown && answer == Answer.RECEIVED) {
+        if (!isKnown && answer == DeliveryAck.RECEIVED) {
             peer.send(
                     peer.replies.step(MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, null));
         }
     }
 
-    private static Answer answer(MqttMessageType type, boolean isFailure) {
+    private static DeliveryAck answer(MqttMessageType type, boolean isFailure) {
         return switch (type) {
-            case PUBACK -> Answer.ACKNOWLEDGED;
-            case PUBREC -> isFailure ? Answer.REFUSED : Answer.RECEIVED;
-            default -> Answer.COMPLETED;
+            case PUBACK -> DeliveryAck.ACKNOWLEDGED;
+            case PUBREC -> isFailure ? DeliveryAck.REFUSED : DeliveryAck.RECEIVED;
+            default -> DeliveryAck.COMPLETED;
         };
     }
 }

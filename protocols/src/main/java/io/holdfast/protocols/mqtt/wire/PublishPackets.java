@@ -2,7 +2,7 @@ package io.holdfast.protocols.mqtt.wire;
 
 import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.protocols.mqtt.session.client.Delivery;
+import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
 import io.holdfast.protocols.mqtt.session.client.PublishProperties;
 import io.holdfast.protocols.mqtt.session.client.PublishProperties.UserProperty;
 import io.holdfast.protocols.mqtt.session.client.Qos;
@@ -27,7 +27,7 @@ final class PublishPackets {
     private static final byte[] EMPTY = {};
     private static final ThreadLocal<PublishPackets> OF_THREAD = ThreadLocal.withInitial(PublishPackets::new);
 
-    private @Nullable Delivery last;
+    private @Nullable ClientDelivery last;
     private boolean isV5;
     private byte[] packet = EMPTY;
     private int packetIdIndex;
@@ -35,17 +35,17 @@ final class PublishPackets {
     private PublishPackets() {}
 
     /** The payload if it is large, and otherwise no bytes. All subscribers get the same array. */
-    static byte[] sharedPayload(Delivery delivery) {
+    static byte[] sharedPayload(ClientDelivery delivery) {
         byte[] payload = delivery.message().record().value();
         return payload == null || payload.length < OutgoingBytes.SHARED_BYTES_MIN ? EMPTY : payload;
     }
 
     /** The packet without its {@link #sharedPayload}. Above QoS 0, the bytes are valid only until the thread calls again. */
-    static byte[] of(Delivery delivery, boolean isV5) {
+    static byte[] of(ClientDelivery delivery, boolean isV5) {
         return OF_THREAD.get().packet(delivery, isV5);
     }
 
-    private byte[] packet(Delivery delivery, boolean wantsV5) {
+    private byte[] packet(ClientDelivery delivery, boolean wantsV5) {
         if (last != null && isV5 == wantsV5 && differOnlyInPacketId(last, delivery)) {
             if (delivery.qos() != Qos.AT_MOST_ONCE) {
                 packet[packetIdIndex] = (byte) (delivery.packetId() >> Byte.SIZE);
@@ -59,7 +59,7 @@ final class PublishPackets {
         if (encoded.length + sharedPayload(delivery).length <= KEPT_BYTES_MAX
                 && properties.getProperty(MqttProperties.PUBLICATION_EXPIRY_INTERVAL) == null) {
             ByteBuf bytes = Unpooled.wrappedBuffer(encoded);
-            int name = Codec.fixedHeaderBytes(bytes);
+            int name = MqttCodec.fixedHeaderBytes(bytes);
             packetIdIndex = name + Short.BYTES + bytes.getUnsignedShort(name);
             packet = encoded;
             isV5 = wantsV5;
@@ -69,7 +69,7 @@ final class PublishPackets {
     }
 
     @SuppressWarnings("ReferenceEquality") // equal content would have to be compared byte by byte
-    private static boolean differOnlyInPacketId(Delivery one, Delivery other) {
+    private static boolean differOnlyInPacketId(ClientDelivery one, ClientDelivery other) {
         return one.message() == other.message()
                 && one.qos() == other.qos()
                 && one.retain() == other.retain()
@@ -77,12 +77,12 @@ final class PublishPackets {
                 && one.subscriptionIds().equals(other.subscriptionIds());
     }
 
-    private static byte[] encode(Delivery delivery, MqttProperties properties, MqttVersion version) {
+    private static byte[] encode(ClientDelivery delivery, MqttProperties properties, MqttVersion version) {
         LiveMessage message = delivery.message();
         byte[] payload = message.record().value();
         MqttQoS qos = MqttQoS.valueOf(delivery.qos().level());
         int sharedBytes = sharedPayload(delivery).length;
-        byte[] packet = Codec.encode(
+        byte[] packet = MqttCodec.encode(
                 new MqttPublishMessage(
                         new MqttFixedHeader(MqttMessageType.PUBLISH, delivery.isRepeated(), qos, delivery.retain(), 0),
                         new MqttPublishVariableHeader(
@@ -91,10 +91,10 @@ final class PublishPackets {
                                 properties),
                         Unpooled.wrappedBuffer(payload == null || sharedBytes > 0 ? EMPTY : payload)),
                 version);
-        return sharedBytes == 0 ? packet : Codec.lengthened(packet, sharedBytes);
+        return sharedBytes == 0 ? packet : MqttCodec.lengthened(packet, sharedBytes);
     }
 
-    private static MqttProperties properties(Delivery delivery) {
+    private static MqttProperties properties(ClientDelivery delivery) {
         LiveMessage message = delivery.message();
         PublishProperties kept = PublishProperties.of(message.record(), System.currentTimeMillis());
         MqttProperties properties = new MqttProperties();

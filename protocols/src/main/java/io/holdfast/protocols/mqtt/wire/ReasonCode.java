@@ -1,7 +1,7 @@
 package io.holdfast.protocols.mqtt.wire;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.protocols.mqtt.session.client.Ending;
+import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.FinalRefusals;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ enum ReasonCode {
     }
 
     /** For DISCONNECT. */
-    static ReasonCode of(Ending why) {
+    static ReasonCode of(DisconnectReason why) {
         return switch (why) {
             case TAKEN_OVER -> SESSION_TAKEN_OVER;
             case DELETED -> ADMINISTRATIVE_ACTION;

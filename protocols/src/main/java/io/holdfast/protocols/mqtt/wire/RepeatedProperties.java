@@ -16,10 +16,10 @@ final class RepeatedProperties {
 
     /**
      * @param bytes of the whole packet, which the decoder has accepted
-     * @throws ProtocolError if a property other than a user property comes twice, or does not fit into the length of the properties
+     * @throws MqttError if a property other than a user property comes twice, or does not fit into the length of the properties
      */
     static void refuse(MqttMessage packet, ByteBuf bytes) {
-        ByteBuf rest = bytes.slice().skipBytes(Codec.fixedHeaderBytes(bytes));
+        ByteBuf rest = bytes.slice().skipBytes(MqttCodec.fixedHeaderBytes(bytes));
         try {
             switch (packet.fixedHeader().messageType()) {
                 case CONNECT -> {
@@ -38,7 +38,7 @@ final class RepeatedProperties {
                 default -> {} // only user properties are allowed, or the packet is not
             }
         } catch (IndexOutOfBoundsException e) {
-            throw ProtocolError.malformed("a property ends after the length of the properties");
+            throw MqttError.malformed("a property ends after the length of the properties");
         }
     }
 
@@ -52,7 +52,7 @@ final class RepeatedProperties {
         while (properties.isReadable()) {
             int id = readNumber(properties);
             if (id != MqttProperties.USER_PROPERTY && (seen & (1L << id)) != 0) {
-                throw ProtocolError.violation("send the property " + id + " only once");
+                throw MqttError.violation("send the property " + id + " only once");
             }
             seen |= 1L << id;
             skipValue(id, properties);

@@ -77,11 +77,11 @@ final class SentProperties {
             this.ids = ImmutableSet.copyOf(ids);
         }
 
-        /** @throws ProtocolError if a property does not belong here */
+        /** @throws MqttError if a property does not belong here */
         SentProperties read(MqttProperties properties) {
             for (MqttProperty<?> property : properties.listAll()) {
                 if (property.propertyId() != USER_PROPERTY && !ids.contains(property.propertyId())) {
-                    throw ProtocolError.malformed("the property " + property.propertyId() + " is not one of " + this);
+                    throw MqttError.malformed("the property " + property.propertyId() + " is not one of " + this);
                 }
             }
             return new SentProperties(properties);
@@ -105,24 +105,24 @@ final class SentProperties {
         return value(id) instanceof Integer number ? Integer.toUnsignedLong(number) : ifAbsent;
     }
 
-    /** @throws ProtocolError if the value is 0 */
+    /** @throws MqttError if the value is 0 */
     long positive(int id, long ifAbsent) {
         if (number(id, 1) == 0) {
-            throw ProtocolError.violation("the property " + id + " must not be 0");
+            throw MqttError.violation("the property " + id + " must not be 0");
         }
         return number(id, ifAbsent);
     }
 
-    /** @throws ProtocolError if the value is neither 0 nor 1 */
+    /** @throws MqttError if the value is neither 0 nor 1 */
     boolean flag(int id, boolean ifAbsent) {
         long number = number(id, ifAbsent ? 1 : 0);
         if (number > 1) {
-            throw ProtocolError.violation("the property " + id + " must be 0 or 1");
+            throw MqttError.violation("the property " + id + " must be 0 or 1");
         }
         return number == 1;
     }
 
-    /** @throws ProtocolError if the response topic is no name, or there are too many user properties */
+    /** @throws MqttError if the response topic is no name, or there are too many user properties */
     LiveMessage toMessage(Subject subject, byte[] payload) {
         long now = System.currentTimeMillis();
         if (properties.listAll().isEmpty()) {
@@ -141,7 +141,7 @@ final class SentProperties {
         try {
             return value(RESPONSE_TOPIC) instanceof String name ? SubjectPaths.subject(name) : null;
         } catch (InvalidSubjectException e) {
-            throw ProtocolError.violation("the response topic is invalid: " + e.getMessage());
+            throw MqttError.violation("the response topic is invalid: " + e.getMessage());
         }
     }
 
@@ -152,7 +152,7 @@ final class SentProperties {
             user.add(new UserProperty(pair.key, pair.value));
         }
         if (user.size() > USER_PROPERTIES_MAX) {
-            throw new ProtocolError(
+            throw new MqttError(
                     ReasonCode.QUOTA_EXCEEDED, "give a message at most " + USER_PROPERTIES_MAX + " user properties");
         }
         return user;

@@ -13,9 +13,9 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.pubsub.project.ProjectSubscription;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
 import io.holdfast.protocols.pubsub.resource.ResourceName.Kind;
-import io.holdfast.protocols.pubsub.resource.Resources;
 import io.holdfast.v1.PurgePlan;
 import io.holdfast.v1.PurgeQueueGroupRequest;
 import io.holdfast.v1.PurgedPartition;
@@ -38,10 +38,10 @@ public final class SeekCalls {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final GatewayOperations operations;
-    private final Resources resources;
+    private final ResourceLookup resources;
     private final SnapshotCalls snapshots;
 
-    public SeekCalls(GatewayContext gateway, Resources resources, SnapshotCalls snapshots) {
+    public SeekCalls(GatewayContext gateway, ResourceLookup resources, SnapshotCalls snapshots) {
         this.operations = gateway.operations();
         this.resources = resources;
         this.snapshots = snapshots;
@@ -60,7 +60,7 @@ public final class SeekCalls {
         }
         return resources
                 .currentSubscription(context, request.getSubscription())
-                .thenApply(Resources::attached)
+                .thenApply(ResourceLookup::attached)
                 .thenCompose(subscription -> request.hasTime()
                         ? toTime(context, subscription, Timestamps.toMillis(request.getTime()))
                         : toSnapshot(context, subscription, ResourceName.parse(Kind.SNAPSHOT, request.getSnapshot())))
@@ -86,7 +86,7 @@ public final class SeekCalls {
                                     .setSnapshot(snapshot.getName())
                                     .build());
                 })
-                .thenAccept(response -> Requests.whole(response.getPartitionsList(), SoughtPartition::getError));
+                .thenAccept(response -> CommonFields.whole(response.getPartitionsList(), SoughtPartition::getError));
     }
 
     private CompletableFuture<Void> toTime(RequestContext context, ProjectSubscription subscription, long timeMs) {
@@ -129,7 +129,7 @@ public final class SeekCalls {
         }
         return operations
                 .call(context, QueueGroupServiceGrpc.getPurgeQueueGroupMethod(), purge.build())
-                .thenAccept(response -> Requests.whole(response.getPartitionsList(), PurgedPartition::getError));
+                .thenAccept(response -> CommonFields.whole(response.getPartitionsList(), PurgedPartition::getError));
     }
 
     /**
@@ -160,7 +160,7 @@ public final class SeekCalls {
     private CompletableFuture<List<SoughtPartition>> call(RequestContext context, SeekQueueGroupRequest.Builder seek) {
         return operations
                 .call(context, QueueGroupServiceGrpc.getSeekQueueGroupMethod(), seek.build())
-                .thenApply(response -> Requests.whole(response.getPartitionsList(), SoughtPartition::getError));
+                .thenApply(response -> CommonFields.whole(response.getPartitionsList(), SoughtPartition::getError));
     }
 
     private static SeekQueueGroupRequest.Builder request(ProjectSubscription subscription, Start.Builder to) {

@@ -22,9 +22,9 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.pubsub.project.GatewayProjects;
 import io.holdfast.protocols.pubsub.project.ProjectSubscription;
 import io.holdfast.protocols.pubsub.project.ProjectTopic;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
 import io.holdfast.protocols.pubsub.resource.ResourceName.Kind;
-import io.holdfast.protocols.pubsub.resource.Resources;
 import io.holdfast.v1.DescribeQueueGroupRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GroupSnapshot;
@@ -42,9 +42,9 @@ public final class SnapshotCalls {
 
     private final GatewayOperations operations;
     private final GatewayProjects projects;
-    private final Resources resources;
+    private final ResourceLookup resources;
 
-    public SnapshotCalls(GatewayContext gateway, Resources resources) {
+    public SnapshotCalls(GatewayContext gateway, ResourceLookup resources) {
         this.operations = gateway.operations();
         this.projects = gateway.projects();
         this.resources = resources;
@@ -67,10 +67,10 @@ public final class SnapshotCalls {
                 ? ResourceName.random(project, Kind.SNAPSHOT)
                 : ResourceName.parseNew(Kind.SNAPSHOT, request.getName());
         SnapshotConfig.Builder config =
-                SnapshotConfig.newBuilder().putAllLabels(Requests.labels(request.getLabelsMap()));
+                SnapshotConfig.newBuilder().putAllLabels(CommonFields.labels(request.getLabelsMap()));
         return resources
                 .currentSubscription(context, request.getSubscription())
-                .thenApply(Resources::attached)
+                .thenApply(ResourceLookup::attached)
                 .thenCompose(subscription -> expireTime(context, subscription)
                         .thenApply(time -> io.holdfast.v1.CreateSnapshotRequest.newBuilder()
                                 .setName(SnapshotFields.ownName(name))
@@ -78,7 +78,7 @@ public final class SnapshotCalls {
                                 .setGroup(subscription.group())
                                 .setConfig(config.setExpireTime(time))
                                 .build()))
-                .thenCompose(create -> Requests.creating(
+                .thenCompose(create -> CommonFields.creating(
                         name,
                         ErrorReason.ERROR_REASON_SNAPSHOT_EXISTS,
                         operations.call(context, SnapshotServiceGrpc.getCreateSnapshotMethod(), create)))
@@ -94,7 +94,7 @@ public final class SnapshotCalls {
                                 .setTopic(subscription.topic().name())
                                 .setName(subscription.group())
                                 .build())
-                .thenApply(group -> Requests.whole(group.getPartitionsList(), QueuePartition::getError))
+                .thenApply(group -> CommonFields.whole(group.getPartitionsList(), QueuePartition::getError))
                 .thenApply(backlog -> SnapshotFields.expireTime(backlog, System.currentTimeMillis()));
     }
 
@@ -128,7 +128,7 @@ public final class SnapshotCalls {
             RequestContext context, ResourceName name, MethodDescriptor<Q, R> method, Q request) {
         return resources
                 .current()
-                .thenCompose(ok -> Requests.finding(
+                .thenCompose(ok -> CommonFields.finding(
                         name, ErrorReason.ERROR_REASON_SNAPSHOT_NOT_FOUND, operations.call(context, method, request)));
     }
 
@@ -139,7 +139,7 @@ public final class SnapshotCalls {
                     .filter(name -> name.project().equals(project))
                     .map(name -> shown(name, one)));
             Page<Snapshot> page =
-                    Requests.page(ofProject, Snapshot::getName, request.getPageSize(), request.getPageToken());
+                    CommonFields.page(ofProject, Snapshot::getName, request.getPageSize(), request.getPageToken());
             return ListSnapshotsResponse.newBuilder()
                     .addAllSnapshots(page.items())
                     .setNextPageToken(page.nextToken())
@@ -152,7 +152,7 @@ public final class SnapshotCalls {
         return resources
                 .currentTopic(context, request.getTopic())
                 .thenCompose(topic -> all(context, topic.name(), ""))
-                .thenApply(all -> Requests.pageOfNames(
+                .thenApply(all -> CommonFields.pageOfNames(
                         all.flatMap(one -> SnapshotFields.name(one.getName()).stream()),
                         request.getPageSize(),
                         request.getPageToken()))
@@ -179,14 +179,14 @@ public final class SnapshotCalls {
     }
 
     private CompletableFuture<Snapshot> update(RequestContext context, UpdateSnapshotRequest request) {
-        Set<String> fields = Requests.maskedFields(request.getUpdateMask(), Snapshot.class, MUTABLE);
+        Set<String> fields = CommonFields.maskedFields(request.getUpdateMask(), Snapshot.class, MUTABLE);
         Snapshot wanted = request.getSnapshot();
         ResourceName name = ResourceName.parse(Kind.SNAPSHOT, wanted.getName());
         io.holdfast.v1.UpdateSnapshotRequest.Builder update = io.holdfast.v1.UpdateSnapshotRequest.newBuilder()
                 .setName(SnapshotFields.ownName(name))
                 .setUpdateMask(request.getUpdateMask());
         if (fields.contains("labels")) {
-            update.getConfigBuilder().putAllLabels(Requests.labels(wanted.getLabelsMap()));
+            update.getConfigBuilder().putAllLabels(CommonFields.labels(wanted.getLabelsMap()));
         }
         if (wanted.hasExpireTime()) {
             update.getConfigBuilder().setExpireTime(wanted.getExpireTime());

@@ -25,9 +25,9 @@ import io.holdfast.protocols.pubsub.project.GatewayProjects;
 import io.holdfast.protocols.pubsub.project.ProjectSubscription;
 import io.holdfast.protocols.pubsub.project.ProjectTopic;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
 import io.holdfast.protocols.pubsub.resource.ResourceName.Kind;
-import io.holdfast.protocols.pubsub.resource.Resources;
 import io.holdfast.record.ProjectNames;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupRequest;
@@ -45,9 +45,9 @@ import java.util.concurrent.CompletableFuture;
 public final class SubscriptionCalls {
     private final GatewayOperations operations;
     private final GatewayProjects projects;
-    private final Resources resources;
+    private final ResourceLookup resources;
 
-    public SubscriptionCalls(GatewayContext gateway, Resources resources) {
+    public SubscriptionCalls(GatewayContext gateway, ResourceLookup resources) {
         this.operations = gateway.operations();
         this.projects = gateway.projects();
         this.resources = resources;
@@ -94,7 +94,7 @@ public final class SubscriptionCalls {
         if (projects.subscription(context, name.project(), name.id()) != null) {
             throw PubSubErrors.exists(name);
         }
-        return Requests.creating(
+        return CommonFields.creating(
                         name,
                         ErrorReason.ERROR_REASON_GROUP_EXISTS,
                         operations.call(context, QueueGroupServiceGrpc.getCreateQueueGroupMethod(), create.build()))
@@ -140,7 +140,7 @@ public final class SubscriptionCalls {
             RequestContext context, ListSubscriptionsRequest request) {
         String project = ResourceName.parseProject(request.getProject());
         return operations.admit(context).thenCompose(ok -> resources.current()).thenApply(ok -> {
-            Page<Subscription> page = Requests.page(
+            Page<Subscription> page = CommonFields.page(
                     projects.subscriptions(context, project).map(this::shown),
                     Subscription::getName,
                     request.getPageSize(),
@@ -154,8 +154,8 @@ public final class SubscriptionCalls {
 
     private CompletableFuture<Subscription> update(RequestContext context, UpdateSubscriptionRequest request) {
         Set<String> fields =
-                Requests.maskedFields(request.getUpdateMask(), Subscription.class, SubscriptionFields.MUTABLE);
-        return Requests.untilUnchanged(() -> resources
+                CommonFields.maskedFields(request.getUpdateMask(), Subscription.class, SubscriptionFields.MUTABLE);
+        return CommonFields.untilUnchanged(() -> resources
                 .currentSubscription(context, request.getSubscription().getName())
                 .thenCompose(before -> {
                     Subscription.Builder wanted = shown(before).toBuilder();
@@ -175,7 +175,7 @@ public final class SubscriptionCalls {
                 .setName(before.group())
                 .setExpectedVersion(before.version())
                 .setConfig(config)
-                .setUpdateMask(Requests.difference(before.config(), config));
+                .setUpdateMask(CommonFields.difference(before.config(), config));
         if (ProjectNames.group(entry.getProject(), entry.getId()).equals(before.group())) {
             update.setEntry(entry);
         } else if (entry.build().equals(before.entry())) {
@@ -208,7 +208,7 @@ public final class SubscriptionCalls {
     /** The group is paused, so that neither push nor members of other protocols get its records. */
     private CompletableFuture<DetachSubscriptionResponse> detach(
             RequestContext context, DetachSubscriptionRequest request) {
-        return Requests.untilUnchanged(() -> resources
+        return CommonFields.untilUnchanged(() -> resources
                         .currentSubscription(context, request.getSubscription())
                         .thenCompose(before -> write(
                                 context,

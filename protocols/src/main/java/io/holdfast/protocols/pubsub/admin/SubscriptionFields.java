@@ -11,7 +11,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.protocols.pubsub.project.ProjectSubscription;
 import io.holdfast.protocols.pubsub.project.ProjectTopic;
-import io.holdfast.protocols.pubsub.resource.Ranges;
+import io.holdfast.protocols.pubsub.resource.RangeChecks;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
@@ -98,7 +98,7 @@ final class SubscriptionFields {
                 case "message_retention_duration" ->
                     entry.setRetention(TopicFields.retention(
                             subscription.hasMessageRetentionDuration(), subscription.getMessageRetentionDuration()));
-                case "labels" -> entry.clearLabels().putAllLabels(Requests.labels(subscription.getLabelsMap()));
+                case "labels" -> entry.clearLabels().putAllLabels(CommonFields.labels(subscription.getLabelsMap()));
                 case "expiration_policy" -> read(subscription.getExpirationPolicy(), entry);
                 case "retry_policy" -> readRetries(subscription, config);
                 case "enable_exactly_once_delivery" ->
@@ -119,9 +119,9 @@ final class SubscriptionFields {
         if (seconds == 0) {
             return subscription.getEnableExactlyOnceDelivery()
                     ? DEADLINE_SECONDS_EXACTLY_ONCE
-                    : Ranges.DEADLINE_SECONDS_MIN;
+                    : RangeChecks.DEADLINE_SECONDS_MIN;
         }
-        return Ranges.deadline("ack_deadline_seconds", seconds);
+        return RangeChecks.deadline("ack_deadline_seconds", seconds);
     }
 
     private static void read(ExpirationPolicy policy, SubscriptionEntry.Builder entry) {
@@ -160,7 +160,8 @@ final class SubscriptionFields {
                     .setFailuresMax(
                             attempts == 0
                                     ? ATTEMPTS_MIN
-                                    : Ranges.within("max_delivery_attempts", attempts, ATTEMPTS_MIN, ATTEMPTS_MAX));
+                                    : RangeChecks.within(
+                                            "max_delivery_attempts", attempts, ATTEMPTS_MIN, ATTEMPTS_MAX));
         } else if (attempts == 0) {
             config.clearDeadLetterTopic().setUnlimitedFailures(true);
         } else {

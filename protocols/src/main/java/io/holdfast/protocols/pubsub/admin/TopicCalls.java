@@ -19,8 +19,8 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UpdateMask;
 import io.holdfast.protocols.pubsub.project.GatewayProjects;
 import io.holdfast.protocols.pubsub.project.ProjectTopic;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
-import io.holdfast.protocols.pubsub.resource.Resources;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -31,9 +31,9 @@ import java.util.concurrent.CompletableFuture;
 public final class TopicCalls {
     private final GatewayOperations operations;
     private final GatewayProjects projects;
-    private final Resources resources;
+    private final ResourceLookup resources;
 
-    public TopicCalls(GatewayContext gateway, Resources resources) {
+    public TopicCalls(GatewayContext gateway, ResourceLookup resources) {
         this.operations = gateway.operations();
         this.projects = gateway.projects();
         this.resources = resources;
@@ -57,7 +57,7 @@ public final class TopicCalls {
         TopicFields.read(topic, TopicFields.MUTABLE, create.getConfigBuilder(), create.getEntryBuilder());
         return resources
                 .current()
-                .thenCompose(ok -> Requests.creating(
+                .thenCompose(ok -> CommonFields.creating(
                         name,
                         ErrorReason.ERROR_REASON_TOPIC_EXISTS,
                         operations.call(
@@ -83,7 +83,7 @@ public final class TopicCalls {
     private CompletableFuture<ListTopicsResponse> list(RequestContext context, ListTopicsRequest request) {
         String project = ResourceName.parseProject(request.getProject());
         return operations.admit(context).thenCompose(ok -> resources.current()).thenApply(ok -> {
-            Page<Topic> page = Requests.page(
+            Page<Topic> page = CommonFields.page(
                     projects.topics(context, project).map(TopicFields::write),
                     Topic::getName,
                     request.getPageSize(),
@@ -101,7 +101,7 @@ public final class TopicCalls {
                 .admit(context)
                 .thenCompose(ok -> resources.currentTopic(context, request.getTopic()))
                 .thenApply(topic -> {
-                    Page<String> page = Requests.pageOfNames(
+                    Page<String> page = CommonFields.pageOfNames(
                             projects.subscriptions(context, topic)
                                     .filter(one -> !one.entry().getDetached())
                                     .map(one -> ResourceName.of(one.entry())),
@@ -115,8 +115,8 @@ public final class TopicCalls {
     }
 
     private CompletableFuture<Topic> update(RequestContext context, UpdateTopicRequest request) {
-        Set<String> fields = Requests.maskedFields(request.getUpdateMask(), Topic.class, TopicFields.MUTABLE);
-        return Requests.untilUnchanged(() -> resources
+        Set<String> fields = CommonFields.maskedFields(request.getUpdateMask(), Topic.class, TopicFields.MUTABLE);
+        return CommonFields.untilUnchanged(() -> resources
                         .currentTopic(context, request.getTopic().getName())
                         .thenCompose(before -> operations.call(
                                 context, TopicServiceGrpc.getUpdateTopicMethod(), change(before, request, fields))))
@@ -133,7 +133,7 @@ public final class TopicCalls {
                 .setConfig(before.config())
                 .setEntry(before.entry());
         TopicFields.read(wanted.build(), fields, change.getConfigBuilder(), change.getEntryBuilder());
-        return change.setUpdateMask(Requests.difference(before.config(), change.getConfig()))
+        return change.setUpdateMask(CommonFields.difference(before.config(), change.getConfig()))
                 .build();
     }
 

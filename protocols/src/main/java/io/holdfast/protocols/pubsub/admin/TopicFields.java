@@ -39,7 +39,7 @@ final class TopicFields {
         refuseIf(topic.getMessageTransformsCount() > 0, "message transforms");
         refuseIf(!topic.getKmsKeyName().isEmpty(), "keys of Cloud KMS");
         if (fields.contains("labels")) {
-            entry.clearLabels().putAllLabels(Requests.labels(topic.getLabelsMap()));
+            entry.clearLabels().putAllLabels(CommonFields.labels(topic.getLabelsMap()));
         }
         if (fields.contains("message_retention_duration")) {
             entry.setShowsRetention(topic.hasMessageRetentionDuration());

@@ -6,7 +6,7 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.pubsub.project.ProjectSubscription;
-import io.holdfast.protocols.pubsub.resource.Ranges;
+import io.holdfast.protocols.pubsub.resource.RangeChecks;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.SettleRequest;
@@ -31,7 +31,7 @@ final class Acknowledgements {
 
     /** @throws Refusal if the deadline is invalid */
     void modifyDeadline(String id, int seconds) {
-        Ranges.within("the seconds of an ack deadline", seconds, 0, Ranges.DEADLINE_SECONDS_MAX);
+        RangeChecks.within("the seconds of an ack deadline", seconds, 0, RangeChecks.DEADLINE_SECONDS_MAX);
         add(
                 id,
                 seconds == 0

@@ -14,8 +14,8 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
-import io.holdfast.protocols.pubsub.resource.Ranges;
-import io.holdfast.protocols.pubsub.resource.Resources;
+import io.holdfast.protocols.pubsub.resource.RangeChecks;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishResult;
@@ -36,9 +36,9 @@ public final class PublishCalls {
     private static final String OF_CLIENTS = "googclient_";
 
     private final GatewayOperations operations;
-    private final Resources resources;
+    private final ResourceLookup resources;
 
-    public PublishCalls(GatewayContext gateway, Resources resources) {
+    public PublishCalls(GatewayContext gateway, ResourceLookup resources) {
         this.operations = gateway.operations();
         this.resources = resources;
     }
@@ -48,10 +48,10 @@ public final class PublishCalls {
     }
 
     private CompletableFuture<PublishResponse> publish(RequestContext context, PublishRequest request) {
-        Ranges.within("the number of messages", request.getMessagesCount(), 1, MESSAGES_MAX);
-        Ranges.within("the bytes of a request", request.getSerializedSize(), 1, REQUEST_BYTES_MAX);
+        RangeChecks.within("the number of messages", request.getMessagesCount(), 1, MESSAGES_MAX);
+        RangeChecks.within("the bytes of a request", request.getSerializedSize(), 1, REQUEST_BYTES_MAX);
         ByteString key = request.getMessages(0).getOrderingKeyBytes();
-        Ranges.within("the bytes of an ordering key", key.size(), 0, TEXT_BYTES_MAX);
+        RangeChecks.within("the bytes of an ordering key", key.size(), 0, TEXT_BYTES_MAX);
         io.holdfast.v1.PublishRequest.Builder records = io.holdfast.v1.PublishRequest.newBuilder();
         request.getMessagesList().forEach(message -> records.addRecords(record(message, key)));
         return resources
@@ -70,20 +70,21 @@ public final class PublishCalls {
         if (!message.getOrderingKeyBytes().equals(key)) {
             throw PubSubErrors.of(Code.FAILED_PRECONDITION, "give all messages of a request the same ordering key");
         }
-        Ranges.within("the number of attributes", message.getAttributesCount(), 0, ATTRIBUTES_MAX);
+        RangeChecks.within("the number of attributes", message.getAttributesCount(), 0, ATTRIBUTES_MAX);
         Record.Builder record = Record.newBuilder().setValue(message.getData());
         message.getAttributesMap().forEach((name, value) -> record.addHeaders(header(name, value)));
         return (key.isEmpty() ? record : record.setKey(key)).build();
     }
 
     private static Header header(String name, String value) {
-        Ranges.within(
+        RangeChecks.within(
                 "the bytes of an attribute's key", ByteString.copyFromUtf8(name).size(), 1, NAME_BYTES_MAX);
         if (name.regionMatches(true, 0, RESERVED, 0, RESERVED.length()) && !name.startsWith(OF_CLIENTS)) {
             throw Refusal.invalid("use keys of attributes that do not begin with " + RESERVED);
         }
         Header header = RecordAttributes.header(name, value);
-        Ranges.within("the bytes of an attribute's value", header.getValue().size(), 0, TEXT_BYTES_MAX);
+        RangeChecks.within(
+                "the bytes of an attribute's value", header.getValue().size(), 0, TEXT_BYTES_MAX);
         return header;
     }
 

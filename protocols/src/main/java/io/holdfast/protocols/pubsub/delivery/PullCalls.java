@@ -11,7 +11,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.protocols.pubsub.resource.Resources;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueServiceGrpc;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +22,9 @@ public final class PullCalls {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final GatewayContext gateway;
-    private final Resources resources;
+    private final ResourceLookup resources;
 
-    public PullCalls(GatewayContext gateway, Resources resources) {
+    public PullCalls(GatewayContext gateway, ResourceLookup resources) {
         this.gateway = gateway;
         this.resources = resources;
     }
@@ -45,16 +45,16 @@ public final class PullCalls {
         }
         return resources
                 .subscription(context, request.getSubscription())
-                .thenApply(Polls::pullable)
+                .thenApply(SubscriptionPolls::pullable)
                 .thenCompose(subscription -> {
-                    PollRequest poll = Polls.request(subscription, context.from())
-                            .setRecordsMax(Math.min(request.getMaxMessages(), Polls.MESSAGES_MAX))
+                    PollRequest poll = SubscriptionPolls.request(subscription, context.from())
+                            .setRecordsMax(Math.min(request.getMaxMessages(), SubscriptionPolls.MESSAGES_MAX))
                             .setWait(Durations.fromNanos(waitNanos(context, request)))
                             .build();
                     return gateway.operations()
                             .call(context, QueueServiceGrpc.getPollMethod(), poll)
                             .thenApply(response -> PullResponse.newBuilder()
-                                    .addAllReceivedMessages(Polls.messages(subscription, response))
+                                    .addAllReceivedMessages(SubscriptionPolls.messages(subscription, response))
                                     .build());
                 });
     }
@@ -84,7 +84,7 @@ public final class PullCalls {
         }
         return resources
                 .subscription(context, name)
-                .thenApply(Resources::attached)
+                .thenApply(ResourceLookup::attached)
                 .thenCompose(subscription -> acks.settle(gateway.operations(), context, subscription)
                         .thenAccept(
                                 subscription.entry().getExactlyOnce()

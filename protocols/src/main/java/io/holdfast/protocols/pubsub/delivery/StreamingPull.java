@@ -15,9 +15,9 @@ import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.protocols.pubsub.project.ProjectSubscription;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
-import io.holdfast.protocols.pubsub.resource.Ranges;
+import io.holdfast.protocols.pubsub.resource.RangeChecks;
+import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
-import io.holdfast.protocols.pubsub.resource.Resources;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReceiveRequest;
@@ -34,7 +34,7 @@ final class StreamingPull implements RequestStream<StreamingPullRequest> {
     private static final int CLIENT_ID_CHARACTERS_MAX = 64;
 
     private final GatewayContext gateway;
-    private final Resources resources;
+    private final ResourceLookup resources;
     private final RequestContext context;
     private final ResponseStream<StreamingPullResponse> to;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -46,7 +46,7 @@ final class StreamingPull implements RequestStream<StreamingPullRequest> {
 
     StreamingPull(
             GatewayContext gateway,
-            Resources resources,
+            ResourceLookup resources,
             RequestContext context,
             ResponseStream<StreamingPullResponse> to) {
         this.gateway = gateway;
@@ -84,13 +84,13 @@ final class StreamingPull implements RequestStream<StreamingPullRequest> {
         Duration lease = lease(first);
         return resources
                 .currentSubscription(context, first.getSubscription())
-                .thenApply(Polls::pullable)
+                .thenApply(SubscriptionPolls::pullable)
                 .thenCompose(subscription -> {
                     Member open = new Member(subscription);
                     member = open;
                     ended.thenRun(open.stream::cancel);
                     open.stream.send(ReceiveRequest.newBuilder()
-                            .setOpen(Polls.request(subscription, clientId(first))
+                            .setOpen(SubscriptionPolls.request(subscription, clientId(first))
                                     .setGroupId(subscription.groupId())
                                     .setLease(lease))
                             .build());
@@ -105,7 +105,7 @@ final class StreamingPull implements RequestStream<StreamingPullRequest> {
 
     private static Duration lease(StreamingPullRequest request) {
         return Durations.fromSeconds(
-                Ranges.deadline("stream_ack_deadline_seconds", request.getStreamAckDeadlineSeconds()));
+                RangeChecks.deadline("stream_ack_deadline_seconds", request.getStreamAckDeadlineSeconds()));
     }
 
     private static String clientId(StreamingPullRequest first) {
@@ -228,10 +228,10 @@ final class StreamingPull implements RequestStream<StreamingPullRequest> {
                 send(
                         now,
                         StreamingPullResponse.newBuilder()
-                                .addAllReceivedMessages(Polls.messages(now, response.getPoll())));
+                                .addAllReceivedMessages(SubscriptionPolls.messages(now, response.getPoll())));
             }
             try {
-                Polls.pullable(now);
+                SubscriptionPolls.pullable(now);
             } catch (Refusal refusal) {
                 fail(refusal);
             }

@@ -8,31 +8,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the commands of one open channel. {@link ChannelLine} calls it for one command at a time. On the event loop. */
+/** Translates the commands of one open channel. {@link ChannelCommandQueue} calls it for one command at a time. On the event loop. */
 final class AmqpChannel {
     private final int number;
-    private final Peer peer;
+    private final AmqpContext peer;
     private final BrokerChannel broker;
     private final DeclarationCommands declarations;
-    private final Publishes publishes;
-    private final Deliveries deliveries;
-    private final Consumers consumers;
+    private final PublisherConfirms publishes;
+    private final AmqpDeliveries deliveries;
+    private final AmqpConsumers consumers;
     private @Nullable ChannelTransaction transaction;
 
     /** @param fail takes an error that belongs to no running command; never after {@link #close} */
-    AmqpChannel(int number, Peer peer, BrokerSession session, Consumer<AmqpError> fail) {
+    AmqpChannel(int number, AmqpContext peer, BrokerSession session, Consumer<AmqpError> fail) {
         this.number = number;
         this.peer = peer;
         this.broker = session.newChannel(peer.connection().consumers());
         this.declarations = new DeclarationCommands(number, peer, session.declarations());
-        this.publishes = new Publishes(number, peer, broker, fail);
-        this.deliveries = new Deliveries(number, peer);
-        this.consumers = new Consumers(number, peer, broker, deliveries, fail);
+        this.publishes = new PublisherConfirms(number, peer, broker, fail);
+        this.deliveries = new AmqpDeliveries(number, peer);
+        this.consumers = new AmqpConsumers(number, peer, broker, deliveries, fail);
     }
 
     /** Null, or what the command must wait for. */
     @Nullable
-    CompletableFuture<?> prepare(Command command) {
+    CompletableFuture<?> prepare(AmqpCommand command) {
         return switch (command.method()) {
             case BASIC_PUBLISH -> broker.pause();
             case BASIC_ACK, BASIC_NACK, BASIC_REJECT, BASIC_QOS, BASIC_RECOVER, BASIC_RECOVER_ASYNC -> null;
@@ -49,19 +49,19 @@ final class AmqpChannel {
 
     /** Null if the command is done. */
     @Nullable
-    CompletableFuture<?> run(Command command) {
+    CompletableFuture<?> run(AmqpCommand command) {
         switch (command.method()) {
             case BASIC_PUBLISH -> publish(command);
-            case BASIC_ACK, BASIC_NACK, BASIC_REJECT -> settle(command.as(Fields.Settle.class));
-            case BASIC_QOS -> consumers.limit(command.as(Fields.Qos.class));
+            case BASIC_ACK, BASIC_NACK, BASIC_REJECT -> settle(command.as(MethodFields.Settle.class));
+            case BASIC_QOS -> consumers.limit(command.as(MethodFields.Qos.class));
             case BASIC_RECOVER, BASIC_RECOVER_ASYNC -> recover(command);
-            case CONFIRM_SELECT -> selectConfirms(command.as(Fields.SelectConfirms.class));
+            case CONFIRM_SELECT -> selectConfirms(command.as(MethodFields.SelectConfirms.class));
             case TX_SELECT -> selectTransactions();
             case TX_ROLLBACK -> transaction().rollBack();
-            case CHANNEL_FLOW -> flow(command.as(Fields.Flow.class));
+            case CHANNEL_FLOW -> flow(command.as(MethodFields.Flow.class));
             case ACCESS_REQUEST ->
                 peer.outbox()
-                        .send(Outbox.method(number, AmqpMethod.ACCESS_REQUEST_OK)
+                        .send(AmqpOutput.method(number, AmqpMethod.ACCESS_REQUEST_OK)
                                 .uint16(1));
             case BASIC_CANCEL_OK -> {} // some clients answer a cancel notice
             default -> {
@@ -71,15 +71,15 @@ final class AmqpChannel {
         return null;
     }
 
-    private CompletableFuture<?> call(Command command) {
+    private CompletableFuture<?> call(AmqpCommand command) {
         return switch (command.method()) {
             case BASIC_CONSUME -> {
-                Fields.Consume consume = command.as(Fields.Consume.class);
+                MethodFields.Consume consume = command.as(MethodFields.Consume.class);
                 yield consumers.start(declarations.queueOrLast(consume.queue()), consume);
             }
-            case BASIC_CANCEL -> consumers.cancel(command.as(Fields.Cancel.class));
+            case BASIC_CANCEL -> consumers.cancel(command.as(MethodFields.Cancel.class));
             case BASIC_GET -> {
-                Fields.Get get = command.as(Fields.Get.class);
+                MethodFields.Get get = command.as(MethodFields.Get.class);
                 String queue = declarations.queueOrLast(get.queue());
                 yield AmqpErrors.about(Named.queue(peer, queue), broker.get(queue))
                         .thenAcceptAsync(got -> deliveries.answerGet(got.orElse(null), get.noAck()), peer);
@@ -89,12 +89,12 @@ final class AmqpChannel {
         };
     }
 
-    private void publish(Command command) {
-        if (command.fields() instanceof Fields.TooLarge large) {
+    private void publish(AmqpCommand command) {
+        if (command.fields() instanceof MethodFields.TooLarge large) {
             throw AmqpError.precondition("message size " + Long.toUnsignedString(large.bodyBytes())
                     + " is larger than configured max size " + large.bodyBytesMax());
         }
-        Fields.Publish publish = command.as(Fields.Publish.class);
+        MethodFields.Publish publish = command.as(MethodFields.Publish.class);
         if (publish.address().isImmediate()) {
             throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         }
@@ -106,7 +106,7 @@ final class AmqpChannel {
         }
     }
 
-    private void settle(Fields.Settle settle) {
+    private void settle(MethodFields.Settle settle) {
         if (transaction == null) {
             deliveries.take(settle.tag(), settle.isMultiple(), (tag, held) -> held.settle(settle.verdict()));
         } else {
@@ -114,8 +114,8 @@ final class AmqpChannel {
         }
     }
 
-    private void recover(Command command) {
-        if (!command.as(Fields.Recover.class).requeues()) {
+    private void recover(AmqpCommand command) {
+        if (!command.as(MethodFields.Recover.class).requeues()) {
             throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "requeue=false");
         }
         deliveries.take(0, true, (tag, held) -> held.settle(HeldMessage.Verdict.REQUEUE));
@@ -124,7 +124,7 @@ final class AmqpChannel {
         }
     }
 
-    private void selectConfirms(Fields.SelectConfirms select) {
+    private void selectConfirms(MethodFields.SelectConfirms select) {
         if (transaction != null) {
             throw AmqpError.precondition("cannot switch from tx to confirm mode");
         }
@@ -151,11 +151,11 @@ final class AmqpChannel {
         return transaction;
     }
 
-    private void flow(Fields.Flow flow) {
+    private void flow(MethodFields.Flow flow) {
         if (!flow.isActive()) {
             throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "active=false");
         }
-        peer.outbox().send(Outbox.method(number, AmqpMethod.CHANNEL_FLOW_OK).flag(true));
+        peer.outbox().send(AmqpOutput.method(number, AmqpMethod.CHANNEL_FLOW_OK).flag(true));
     }
 
     /** Sends nothing more. Completes when the unacknowledged messages are back in their queues. */

@@ -5,7 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.request.Errors;
-import io.holdfast.protocols.rabbitmq.amqp.Handshake.Credentials;
+import io.holdfast.protocols.rabbitmq.amqp.AmqpHandshake.Credentials;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
 import io.holdfast.record.DeclaredNames;
 import io.netty.buffer.ByteBuf;
@@ -43,12 +43,12 @@ final class AmqpConnection implements CommandConnection.Protocol {
     private final CommandConnection connection;
     private final AmqpGateway.Shared shared;
     private final BooleanSupplier isDraining;
-    private final Outbox outbox;
+    private final AmqpOutput outbox;
     private final ContentMemory.Share memory;
     private final AmqpParser parser;
 
     private State state = State.BEFORE_HEADER;
-    private Handshake.Client client = Handshake.Client.UNKNOWN;
+    private AmqpHandshake.Client client = AmqpHandshake.Client.UNKNOWN;
     private String user = "";
     private int channelsMax;
     private int silentHalfIntervals;
@@ -60,7 +60,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
         this.connection = connection;
         this.shared = shared;
         this.isDraining = isDraining;
-        this.outbox = new Outbox(connection.output());
+        this.outbox = new AmqpOutput(connection.output());
         this.memory = shared.memory().newShare(connection.socket()::owner);
         this.parser = new AmqpParser(this::accept, shared.bodyBytesMax(), memory, connection::newBody);
     }
@@ -103,16 +103,16 @@ final class AmqpConnection implements CommandConnection.Protocol {
             return;
         }
         long header = arrived.readLong();
-        if (header == Handshake.HEADER || header == Handshake.OLD_HEADER) {
+        if (header == AmqpHandshake.HEADER || header == AmqpHandshake.OLD_HEADER) {
             state = State.STARTING;
-            outbox.send(Handshake.start(shared.clusterId()));
+            outbox.send(AmqpHandshake.start(shared.clusterId()));
         } else {
-            connection.output().answer(Longs.toByteArray(Handshake.HEADER));
+            connection.output().answer(Longs.toByteArray(AmqpHandshake.HEADER));
             connection.close();
         }
     }
 
-    private void accept(Command command) {
+    private void accept(AmqpCommand command) {
         try {
             if (command.channel() == 0) {
                 acceptOwn(command);
@@ -126,7 +126,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
         }
     }
 
-    private void acceptOwn(Command command) {
+    private void acceptOwn(AmqpCommand command) {
         AmqpMethod method = command.method();
         if (method == AmqpMethod.CONNECTION_CLOSE) {
             close(command);
@@ -135,31 +135,31 @@ final class AmqpConnection implements CommandConnection.Protocol {
         } else if (state.compareTo(State.RUNNING) <= 0) {
             switch (method) {
                 case CONNECTION_START_OK ->
-                    logIn(expect(State.STARTING, command).as(Fields.StartOk.class));
-                case CONNECTION_TUNE_OK -> tune(expect(State.TUNING, command).as(Fields.TuneOk.class));
-                case CONNECTION_OPEN -> open(expect(State.OPENING, command).as(Fields.Open.class));
+                    logIn(expect(State.STARTING, command).as(MethodFields.StartOk.class));
+                case CONNECTION_TUNE_OK -> tune(expect(State.TUNING, command).as(MethodFields.TuneOk.class));
+                case CONNECTION_OPEN -> open(expect(State.OPENING, command).as(MethodFields.Open.class));
                 case CONNECTION_UPDATE_SECRET ->
-                    updateSecret(expect(State.RUNNING, command).as(Fields.UpdateSecret.class));
+                    updateSecret(expect(State.RUNNING, command).as(MethodFields.UpdateSecret.class));
                 default -> throw unexpected(command);
             }
         }
     }
 
-    private Command expect(State wanted, Command command) {
+    private AmqpCommand expect(State wanted, AmqpCommand command) {
         if (state != wanted && state.compareTo(State.RUNNING) <= 0) {
             throw unexpected(command);
         }
         return command;
     }
 
-    private static AmqpError unexpected(Command command) {
+    private static AmqpError unexpected(AmqpCommand command) {
         return new AmqpError(
                 ReplyCode.CHANNEL_ERROR,
                 "unexpected method " + command.method().label() + " on channel " + command.channel());
     }
 
-    private void logIn(Fields.StartOk start) {
-        client = Handshake.Client.of(start.properties());
+    private void logIn(MethodFields.StartOk start) {
+        client = AmqpHandshake.Client.of(start.properties());
         Credentials credentials = Credentials.of(start.mechanism(), start.response());
         user = credentials.user();
         connection.logIn(credentials.authorization(), refusal -> {
@@ -167,12 +167,12 @@ final class AmqpConnection implements CommandConnection.Protocol {
                 fail(AmqpErrors.ofLogin(refusal, start.mechanism()));
             } else if (state == State.STARTING) {
                 state = State.TUNING;
-                outbox.send(Handshake.tune());
+                outbox.send(AmqpHandshake.tune());
             }
         });
     }
 
-    private void updateSecret(Fields.UpdateSecret update) {
+    private void updateSecret(MethodFields.UpdateSecret update) {
         connection.logIn(new Credentials(user, update.secret().toStringUtf8()).authorization(), refusal -> {
             if (refusal == null) {
                 outbox.send(0, AmqpMethod.CONNECTION_UPDATE_SECRET_OK);
@@ -183,9 +183,10 @@ final class AmqpConnection implements CommandConnection.Protocol {
         });
     }
 
-    private void tune(Fields.TuneOk chosen) {
-        int frameBytes = Handshake.negotiated("frame_max", chosen.frameBytesMax(), Frames.BYTES_MIN, Frames.BYTES_MAX);
-        channelsMax = Handshake.negotiated("channel_max", chosen.channelsMax(), 1, Frames.CHANNELS_MAX);
+    private void tune(MethodFields.TuneOk chosen) {
+        int frameBytes = AmqpHandshake.negotiated(
+                "frame_max", chosen.frameBytesMax(), AmqpFrames.BYTES_MIN, AmqpFrames.BYTES_MAX);
+        channelsMax = AmqpHandshake.negotiated("channel_max", chosen.channelsMax(), 1, AmqpFrames.CHANNELS_MAX);
         parser.limitFrames(frameBytes);
         outbox.limitFrames(frameBytes);
         if (chosen.heartbeatSeconds() > 0) {
@@ -199,14 +200,14 @@ final class AmqpConnection implements CommandConnection.Protocol {
             silentHalfIntervals = 0;
         }
         if (silentHalfIntervals++ < SILENT_HALF_INTERVALS_MAX) {
-            outbox.send(new FrameWriter().frame(Frames.HEARTBEAT, 0));
+            outbox.send(new AmqpFrameWriter().frame(AmqpFrames.HEARTBEAT, 0));
         } else {
             fail(new AmqpError(ReplyCode.CONNECTION_FORCED, "missed heartbeats from client"));
             connection.close();
         }
     }
 
-    private void open(Fields.Open open) {
+    private void open(MethodFields.Open open) {
         if (isDraining.getAsBoolean()) {
             throw AmqpErrors.shutdown();
         }
@@ -228,10 +229,10 @@ final class AmqpConnection implements CommandConnection.Protocol {
     private void run(BrokerSession broker, String namespace) {
         state = State.RUNNING;
         parser.allowMessages();
-        Peer peer = new Peer(
+        AmqpContext peer = new AmqpContext(
                 connection, outbox, client, namespace, memory, shared.metrics(), new AtomicInteger(), this::fail);
         session = new AmqpSession(peer, broker, channelsMax);
-        outbox.send(Outbox.method(0, AmqpMethod.CONNECTION_OPEN_OK).shortText(""));
+        outbox.send(AmqpOutput.method(0, AmqpMethod.CONNECTION_OPEN_OK).shortText(""));
     }
 
     /** Any thread. */
@@ -250,7 +251,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
     }
 
     /** What the client has sent before its close takes effect first. */
-    private void close(Command close) {
+    private void close(AmqpCommand close) {
         if (state == State.RUNNING) {
             state = State.FINISHING;
             Objects.requireNonNull(session).finish(close).thenRunAsync(this::confirmClose, connection::execute);

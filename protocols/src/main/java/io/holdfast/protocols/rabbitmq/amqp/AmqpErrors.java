@@ -18,11 +18,11 @@ final class AmqpErrors {
             String namespace,
             @Nullable String queue,
             @Nullable String exchange) {
-        static Named queue(Peer peer, String name) {
+        static Named queue(AmqpContext peer, String name) {
             return new Named(peer.namespace(), name, null);
         }
 
-        static Named exchange(Peer peer, String name) {
+        static Named exchange(AmqpContext peer, String name) {
             return new Named(peer.namespace(), null, name);
         }
 

@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.PartialBody;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
@@ -23,7 +23,7 @@ final class AmqpParser {
     /** A smaller header takes no {@link ContentMemory}, if no other message is incomplete. */
     private static final int FREE_HEADER_BYTES = 1 << 10;
 
-    private final Consumer<Command> commands;
+    private final Consumer<AmqpCommand> commands;
     private final int bodyBytesMax;
     private final ContentMemory.Share memory;
     private final IntFunction<PartialBody> bodies;
@@ -33,7 +33,7 @@ final class AmqpParser {
 
     /** A publish whose message is not complete. */
     private static final class Arriving {
-        final Fields.Address address;
+        final MethodFields.Address address;
 
         @Nullable
         ContentHeader header;
@@ -48,13 +48,16 @@ final class AmqpParser {
         int headerBytes;
         int takenBytes;
 
-        Arriving(Fields.Address address) {
+        Arriving(MethodFields.Address address) {
             this.address = address;
         }
     }
 
     AmqpParser(
-            Consumer<Command> commands, int bodyBytesMax, ContentMemory.Share memory, IntFunction<PartialBody> bodies) {
+            Consumer<AmqpCommand> commands,
+            int bodyBytesMax,
+            ContentMemory.Share memory,
+            IntFunction<PartialBody> bodies) {
         this.commands = commands;
         this.bodyBytesMax = bodyBytesMax;
         this.memory = memory;
@@ -76,7 +79,7 @@ final class AmqpParser {
      * @return 0 if it has read a frame, or cannot know its size yet; otherwise the size of the frame
      */
     int read(ByteBuf arrived) {
-        if (arrived.readableBytes() < Frames.HEAD_BYTES) {
+        if (arrived.readableBytes() < AmqpFrames.HEAD_BYTES) {
             return 0;
         }
         int start = arrived.readerIndex();
@@ -87,26 +90,26 @@ final class AmqpParser {
                     "frame_too_large: its payload has " + claimed + " bytes, and frame_max is " + frameBytesMax);
         }
         int size = (int) claimed;
-        if (arrived.readableBytes() < size + Frames.OVERHEAD) {
-            return size + Frames.OVERHEAD;
+        if (arrived.readableBytes() < size + AmqpFrames.OVERHEAD) {
+            return size + AmqpFrames.OVERHEAD;
         }
-        if (arrived.getUnsignedByte(start + Frames.HEAD_BYTES + size) != Frames.END) {
+        if (arrived.getUnsignedByte(start + AmqpFrames.HEAD_BYTES + size) != AmqpFrames.END) {
             throw new AmqpError(ReplyCode.FRAME_ERROR, "invalid_frame_end_marker");
         }
-        arrived.skipBytes(size + Frames.OVERHEAD);
+        arrived.skipBytes(size + AmqpFrames.OVERHEAD);
         frame(
                 arrived.getUnsignedByte(start),
                 arrived.getUnsignedShort(start + 1),
-                new WireReader(arrived, start + Frames.HEAD_BYTES, size));
+                new WireReader(arrived, start + AmqpFrames.HEAD_BYTES, size));
         return 0;
     }
 
     private void frame(int type, int channel, WireReader payload) {
         switch (type) {
-            case Frames.METHOD -> method(channel, payload);
-            case Frames.HEADER -> header(channel, payload);
-            case Frames.BODY -> body(channel, payload);
-            case Frames.HEARTBEAT -> {
+            case AmqpFrames.METHOD -> method(channel, payload);
+            case AmqpFrames.HEADER -> header(channel, payload);
+            case AmqpFrames.BODY -> body(channel, payload);
+            case AmqpFrames.HEARTBEAT -> {
                 if (channel != 0) {
                     throw new AmqpError(ReplyCode.UNEXPECTED_FRAME, "a heartbeat on channel " + channel);
                 }
@@ -125,15 +128,15 @@ final class AmqpParser {
         if (method == null) {
             throw new AmqpError(ReplyCode.COMMAND_INVALID, "unimplemented method " + methodId + " of class " + classId);
         }
-        Fields fields;
+        MethodFields fields;
         try {
             fields = MethodReader.read(method, payload);
         } catch (AmqpError e) {
             throw e.in(method);
         }
-        if (!(fields instanceof Fields.Address address)) {
-            commands.accept(new Command(channel, method, fields, payload.memoryBytes()));
-        } else if (!takesMessages || channel == 0 || arriving.size() == Frames.CHANNELS_MAX) {
+        if (!(fields instanceof MethodFields.Address address)) {
+            commands.accept(new AmqpCommand(channel, method, fields, payload.memoryBytes()));
+        } else if (!takesMessages || channel == 0 || arriving.size() == AmqpFrames.CHANNELS_MAX) {
             throw new AmqpError(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'").in(method);
         } else {
             Arriving message = new Arriving(address);
@@ -158,8 +161,8 @@ final class AmqpParser {
         message.header = header;
         if (Long.compareUnsigned(header.bodyBytes(), bodyBytesMax) > 0) {
             message.isSkipped = true;
-            Fields refused = new Fields.TooLarge(header.bodyBytes(), bodyBytesMax);
-            commands.accept(new Command(channel, AmqpMethod.BASIC_PUBLISH, refused, 0));
+            MethodFields refused = new MethodFields.TooLarge(header.bodyBytes(), bodyBytesMax);
+            commands.accept(new AmqpCommand(channel, AmqpMethod.BASIC_PUBLISH, refused, 0));
         }
         if (message.missingBytes == 0) {
             finish(channel, message, header, ByteString.EMPTY);
@@ -219,10 +222,12 @@ final class AmqpParser {
 
     private void finish(int channel, Arriving whole, ContentHeader header, ByteString body) {
         forget(channel, whole);
-        Fields.Address to = whole.address;
-        Message message = new Message(to.exchange(), to.routingKey(), header.properties(), header.headers(), body);
+        MethodFields.Address to = whole.address;
+        BrokerMessage message =
+                new BrokerMessage(to.exchange(), to.routingKey(), header.properties(), header.headers(), body);
         int bytes = to.exchange().length() + to.routingKey().length() + whole.headerBytes + body.size();
-        commands.accept(new Command(channel, AmqpMethod.BASIC_PUBLISH, new Fields.Publish(to, message), bytes));
+        commands.accept(
+                new AmqpCommand(channel, AmqpMethod.BASIC_PUBLISH, new MethodFields.Publish(to, message), bytes));
     }
 
     private void forget(int channel, Arriving message) {

@@ -11,22 +11,22 @@ import java.util.concurrent.CompletableFuture;
 final class AmqpSession {
     private static final int CHANNEL_BYTES = 2 << 10;
 
-    private final Peer peer;
+    private final AmqpContext peer;
     private final BrokerSession broker;
     private final int channelsMax;
     private final WaitingCommands waiting;
-    private final IntObjectMap<ChannelLine> lines = new IntObjectHashMap<>();
+    private final IntObjectMap<ChannelCommandQueue> lines = new IntObjectHashMap<>();
 
-    AmqpSession(Peer peer, BrokerSession broker, int channelsMax) {
+    AmqpSession(AmqpContext peer, BrokerSession broker, int channelsMax) {
         this.peer = peer;
         this.broker = broker;
         this.channelsMax = channelsMax;
         this.waiting = new WaitingCommands(peer);
     }
 
-    void accept(Command command) {
+    void accept(AmqpCommand command) {
         int number = command.channel();
-        ChannelLine line = lines.get(number);
+        ChannelCommandQueue line = lines.get(number);
         if (line == null) {
             if (lines.size() >= channelsMax) {
                 throw new AmqpError(
@@ -35,13 +35,13 @@ final class AmqpSession {
                                 + channelsMax + ")");
             }
             takeMemory(command);
-            line = new ChannelLine(number, peer, broker, waiting, () -> remove(number));
+            line = new ChannelCommandQueue(number, peer, broker, waiting, () -> remove(number));
             lines.put(number, line);
         }
         line.accept(command);
     }
 
-    private void takeMemory(Command cause) {
+    private void takeMemory(AmqpCommand cause) {
         try {
             peer.connection().socket().takeMemory(CHANNEL_BYTES);
         } catch (Refusal e) {
@@ -56,7 +56,7 @@ final class AmqpSession {
     }
 
     /** Completes when the channels have done their commands, and the broker has deleted the exclusive queues. */
-    CompletableFuture<Void> finish(Command close) {
+    CompletableFuture<Void> finish(AmqpCommand close) {
         CompletableFuture<?>[] finished = List.copyOf(lines.values()).stream()
                 .map(line -> line.finish(close))
                 .toArray(CompletableFuture[]::new);
@@ -65,7 +65,7 @@ final class AmqpSession {
 
     /** Drops the commands that wait. */
     void abort() {
-        List.copyOf(lines.values()).forEach(ChannelLine::abort);
+        List.copyOf(lines.values()).forEach(ChannelCommandQueue::abort);
         broker.close();
     }
 }

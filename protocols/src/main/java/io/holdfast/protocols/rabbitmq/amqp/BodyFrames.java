@@ -6,7 +6,7 @@ import java.util.AbstractList;
 /** The frames of a body, each as its head, its payload and its end. It copies nothing of the body, and makes each part when it is read. */
 final class BodyFrames extends AbstractList<ByteString> {
     private static final int PARTS = 3;
-    private static final ByteString END = ByteString.copyFrom(new byte[] {(byte) Frames.END});
+    private static final ByteString END = ByteString.copyFrom(new byte[] {(byte) AmqpFrames.END});
 
     private final int channel;
     private final ByteString body;
@@ -15,7 +15,7 @@ final class BodyFrames extends AbstractList<ByteString> {
     BodyFrames(int channel, ByteString body, int frameBytesMax) {
         this.channel = channel;
         this.body = body;
-        payloadBytesMax = frameBytesMax - Frames.OVERHEAD;
+        payloadBytesMax = frameBytesMax - AmqpFrames.OVERHEAD;
     }
 
     @Override
@@ -30,13 +30,13 @@ final class BodyFrames extends AbstractList<ByteString> {
         return switch (index % PARTS) {
             case 0 ->
                 ByteString.copyFrom(
-                        new FrameWriter()
-                                .octet(Frames.BODY)
+                        new AmqpFrameWriter()
+                                .octet(AmqpFrames.BODY)
                                 .uint16(channel)
                                 .int32(length)
                                 .array(),
                         0,
-                        Frames.HEAD_BYTES);
+                        AmqpFrames.HEAD_BYTES);
             case 1 -> body.substring(from, from + length);
             default -> END;
         };

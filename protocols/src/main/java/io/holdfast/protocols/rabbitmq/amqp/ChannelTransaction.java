@@ -1,8 +1,8 @@
 package io.holdfast.protocols.rabbitmq.amqp;
 
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.protocols.rabbitmq.channel.BrokerChannel;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
 import java.util.ArrayList;
@@ -17,17 +17,22 @@ final class ChannelTransaction {
     private static final int MESSAGE_BYTES = 256;
 
     private final int number;
-    private final Peer peer;
+    private final AmqpContext peer;
     private final BrokerChannel broker;
-    private final Deliveries deliveries;
-    private final Publishes publishes;
-    private final List<Fields.Publish> published = new ArrayList<>();
+    private final AmqpDeliveries deliveries;
+    private final PublisherConfirms publishes;
+    private final List<MethodFields.Publish> published = new ArrayList<>();
     private final List<Settled> settled = new ArrayList<>();
     private long bytes;
 
     private record Settled(long tag, HeldMessage held, Verdict verdict) {}
 
-    ChannelTransaction(int number, Peer peer, BrokerChannel broker, Deliveries deliveries, Publishes publishes) {
+    ChannelTransaction(
+            int number,
+            AmqpContext peer,
+            BrokerChannel broker,
+            AmqpDeliveries deliveries,
+            PublisherConfirms publishes) {
         this.number = number;
         this.peer = peer;
         this.broker = broker;
@@ -35,7 +40,7 @@ final class ChannelTransaction {
         this.publishes = publishes;
     }
 
-    void publish(Fields.Publish publish, int fieldBytes) {
+    void publish(MethodFields.Publish publish, int fieldBytes) {
         int size = fieldBytes + MESSAGE_BYTES;
         if (bytes + size > BYTES_MAX) {
             throw AmqpError.precondition("commit sooner: a transaction has at most " + (BYTES_MAX >> 20)
@@ -47,7 +52,7 @@ final class ChannelTransaction {
         published.add(publish);
     }
 
-    void settle(Fields.Settle settle) {
+    void settle(MethodFields.Settle settle) {
         deliveries.take(
                 settle.tag(),
                 settle.isMultiple(),
@@ -55,7 +60,8 @@ final class ChannelTransaction {
     }
 
     CompletableFuture<?> commit() {
-        List<Message> messages = published.stream().map(Fields.Publish::message).toList();
+        List<BrokerMessage> messages =
+                published.stream().map(MethodFields.Publish::message).toList();
         List<HeldMessage> accepted = settled.stream()
                 .filter(one -> one.verdict() == Verdict.ACCEPT)
                 .map(Settled::held)

@@ -2,7 +2,7 @@ package io.holdfast.protocols.rabbitmq.amqp;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.v1.TypedValue;
@@ -69,7 +69,7 @@ record ContentHeader(long bodyBytes, MessageProperties properties, Map<String, T
      * Writes the payload of the frame. It always has a table of headers: a message does not record whether it had an empty one, and
      * programs that send one expect to get one.
      */
-    static FrameWriter write(FrameWriter out, Message message) {
+    static AmqpFrameWriter write(AmqpFrameWriter out, BrokerMessage message) {
         out.uint16(AmqpMethod.BASIC_PUBLISH.classId)
                 .uint16(0)
                 .int64(message.body().size());
@@ -90,7 +90,7 @@ record ContentHeader(long bodyBytes, MessageProperties properties, Map<String, T
     }
 
     /** Returns false if another protocol has stored a value that the property cannot have. */
-    private static boolean writeValue(MessageProperty property, ByteString value, FrameWriter out) {
+    private static boolean writeValue(MessageProperty property, ByteString value, AmqpFrameWriter out) {
         boolean isOctet = property == MessageProperty.DELIVERY_MODE || property == MessageProperty.PRIORITY;
         if (!isOctet && property != MessageProperty.TIMESTAMP) {
             out.shortBytes(value);

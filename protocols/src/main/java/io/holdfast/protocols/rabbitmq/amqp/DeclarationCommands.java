@@ -2,8 +2,8 @@ package io.holdfast.protocols.rabbitmq.amqp;
 
 import com.google.common.base.CharMatcher;
 import io.holdfast.protocols.rabbitmq.amqp.AmqpErrors.Named;
-import io.holdfast.protocols.rabbitmq.channel.Declarations;
-import io.holdfast.protocols.rabbitmq.channel.Declarations.Declared;
+import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations;
+import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations.Declared;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.Exchange;
 import io.holdfast.v1.ExchangeType;
@@ -16,11 +16,11 @@ final class DeclarationCommands {
     private static final String DELAYED = "x-delayed-message";
 
     private final int number;
-    private final Peer peer;
-    private final Declarations broker;
+    private final AmqpContext peer;
+    private final BrokerDeclarations broker;
     private String lastQueue = "";
 
-    DeclarationCommands(int number, Peer peer, Declarations broker) {
+    DeclarationCommands(int number, AmqpContext peer, BrokerDeclarations broker) {
         this.number = number;
         this.peer = peer;
         this.broker = broker;
@@ -34,18 +34,19 @@ final class DeclarationCommands {
         return name.isEmpty() ? lastQueue : name;
     }
 
-    CompletableFuture<?> run(Command command) {
+    CompletableFuture<?> run(AmqpCommand command) {
         AmqpMethod method = command.method();
         return switch (method) {
-            case EXCHANGE_DECLARE -> declareExchange(command.as(Fields.DeclareExchange.class));
-            case EXCHANGE_DELETE -> deleteExchange(command.as(Fields.DeleteExchange.class));
-            case EXCHANGE_BIND -> bind(command.as(Fields.Bind.class), false, true, AmqpMethod.EXCHANGE_BIND_OK);
-            case EXCHANGE_UNBIND -> bind(command.as(Fields.Bind.class), false, false, AmqpMethod.EXCHANGE_UNBIND_OK);
-            case QUEUE_BIND -> bind(command.as(Fields.Bind.class), true, true, AmqpMethod.QUEUE_BIND_OK);
-            case QUEUE_UNBIND -> bind(command.as(Fields.Bind.class), true, false, AmqpMethod.QUEUE_UNBIND_OK);
-            case QUEUE_DECLARE -> declareQueue(command.as(Fields.DeclareQueue.class));
-            case QUEUE_PURGE -> purge(command.as(Fields.Purge.class));
-            case QUEUE_DELETE -> deleteQueue(command.as(Fields.DeleteQueue.class));
+            case EXCHANGE_DECLARE -> declareExchange(command.as(MethodFields.DeclareExchange.class));
+            case EXCHANGE_DELETE -> deleteExchange(command.as(MethodFields.DeleteExchange.class));
+            case EXCHANGE_BIND -> bind(command.as(MethodFields.Bind.class), false, true, AmqpMethod.EXCHANGE_BIND_OK);
+            case EXCHANGE_UNBIND ->
+                bind(command.as(MethodFields.Bind.class), false, false, AmqpMethod.EXCHANGE_UNBIND_OK);
+            case QUEUE_BIND -> bind(command.as(MethodFields.Bind.class), true, true, AmqpMethod.QUEUE_BIND_OK);
+            case QUEUE_UNBIND -> bind(command.as(MethodFields.Bind.class), true, false, AmqpMethod.QUEUE_UNBIND_OK);
+            case QUEUE_DECLARE -> declareQueue(command.as(MethodFields.DeclareQueue.class));
+            case QUEUE_PURGE -> purge(command.as(MethodFields.Purge.class));
+            case QUEUE_DELETE -> deleteQueue(command.as(MethodFields.DeleteQueue.class));
             default -> throw new AmqpError(ReplyCode.COMMAND_INVALID, "unimplemented method " + method.label());
         };
     }
@@ -55,14 +56,14 @@ final class DeclarationCommands {
         return LINE_ENDS.removeFrom(name);
     }
 
-    private CompletableFuture<?> declareExchange(Fields.DeclareExchange declare) {
+    private CompletableFuture<?> declareExchange(MethodFields.DeclareExchange declare) {
         String name = clean(declare.name());
         CompletableFuture<Void> done =
                 declare.isPassive() ? broker.checkExchange(name) : broker.declareExchange(exchange(name, declare));
         return answer(Named.exchange(peer, name), done, declare.noWait(), AmqpMethod.EXCHANGE_DECLARE_OK);
     }
 
-    private static Exchange exchange(String name, Fields.DeclareExchange declare) {
+    private static Exchange exchange(String name, MethodFields.DeclareExchange declare) {
         return Exchange.newBuilder()
                 .setName(name)
                 .setType(type(declare.type()))
@@ -87,13 +88,13 @@ final class DeclarationCommands {
         };
     }
 
-    private CompletableFuture<?> deleteExchange(Fields.DeleteExchange delete) {
+    private CompletableFuture<?> deleteExchange(MethodFields.DeleteExchange delete) {
         String name = clean(delete.name());
         CompletableFuture<Void> done = broker.deleteExchange(name, delete.ifUnused());
         return answer(Named.exchange(peer, name), done, delete.noWait(), AmqpMethod.EXCHANGE_DELETE_OK);
     }
 
-    private CompletableFuture<?> bind(Fields.Bind bind, boolean isOfQueue, boolean adds, AmqpMethod ok) {
+    private CompletableFuture<?> bind(MethodFields.Bind bind, boolean isOfQueue, boolean adds, AmqpMethod ok) {
         String source = clean(bind.source());
         Binding.Builder binding =
                 Binding.newBuilder().setSource(source).setKey(bind.key()).putAllArguments(bind.arguments());
@@ -110,10 +111,10 @@ final class DeclarationCommands {
     }
 
     private CompletableFuture<?> answer(Named named, CompletableFuture<Void> call, boolean noWait, AmqpMethod ok) {
-        return AmqpErrors.about(named, call).thenRunAsync(() -> send(noWait, Outbox.method(number, ok)), peer);
+        return AmqpErrors.about(named, call).thenRunAsync(() -> send(noWait, AmqpOutput.method(number, ok)), peer);
     }
 
-    private CompletableFuture<?> declareQueue(Fields.DeclareQueue declare) {
+    private CompletableFuture<?> declareQueue(MethodFields.DeclareQueue declare) {
         String name = clean(declare.name());
         CompletableFuture<Declared> declared = declare.isPassive()
                 ? broker.checkQueue(queueOrLast(name))
@@ -132,18 +133,18 @@ final class DeclarationCommands {
         lastQueue = queue.name();
         send(
                 noWait,
-                Outbox.method(number, AmqpMethod.QUEUE_DECLARE_OK)
+                AmqpOutput.method(number, AmqpMethod.QUEUE_DECLARE_OK)
                         .shortText(queue.name())
                         .count(queue.counts().getReady())
                         .count(queue.counts().getConsumers()));
     }
 
-    private CompletableFuture<?> purge(Fields.Purge purge) {
+    private CompletableFuture<?> purge(MethodFields.Purge purge) {
         String name = clean(queueOrLast(purge.queue()));
         return answerCount(name, broker.purgeQueue(name), purge.noWait(), AmqpMethod.QUEUE_PURGE_OK);
     }
 
-    private CompletableFuture<?> deleteQueue(Fields.DeleteQueue delete) {
+    private CompletableFuture<?> deleteQueue(MethodFields.DeleteQueue delete) {
         String name = clean(queueOrLast(delete.name()));
         CompletableFuture<Long> removed = broker.deleteQueue(name, delete.ifUnused(), delete.ifEmpty());
         return answerCount(name, removed, delete.noWait(), AmqpMethod.QUEUE_DELETE_OK);
@@ -152,10 +153,11 @@ final class DeclarationCommands {
     private CompletableFuture<?> answerCount(
             String queue, CompletableFuture<Long> call, boolean noWait, AmqpMethod ok) {
         return AmqpErrors.about(Named.queue(peer, queue), call)
-                .thenAcceptAsync(count -> send(noWait, Outbox.method(number, ok).count(count)), peer);
+                .thenAcceptAsync(
+                        count -> send(noWait, AmqpOutput.method(number, ok).count(count)), peer);
     }
 
-    private void send(boolean noWait, FrameWriter answer) {
+    private void send(boolean noWait, AmqpFrameWriter answer) {
         if (!noWait) {
             peer.outbox().send(answer);
         }

@@ -98,14 +98,14 @@ final class FieldTables {
         };
     }
 
-    static FrameWriter write(FrameWriter out, Map<String, TypedValue> fields) {
+    static AmqpFrameWriter write(AmqpFrameWriter out, Map<String, TypedValue> fields) {
         int sizeAt = out.beginSized();
         fields.forEach((name, value) -> write(out.shortText(name), value));
         out.endSized(sizeAt);
         return out;
     }
 
-    private static FrameWriter write(FrameWriter out, TypedValue value) {
+    private static AmqpFrameWriter write(AmqpFrameWriter out, TypedValue value) {
         return switch (value.getKindCase()) {
             case TEXT -> out.octet('S').longBytes(value.getText());
             case BINARY -> out.octet('x').longBytes(value.getBinary());
@@ -127,7 +127,7 @@ final class FieldTables {
         };
     }
 
-    private static FrameWriter writeList(FrameWriter out, List<TypedValue> list) {
+    private static AmqpFrameWriter writeList(AmqpFrameWriter out, List<TypedValue> list) {
         int sizeAt = out.beginSized();
         list.forEach(value -> write(out, value));
         out.endSized(sizeAt);
@@ -135,7 +135,7 @@ final class FieldTables {
     }
 
     /** Other protocols can store a decimal that does not fit. It is sent as text. */
-    private static FrameWriter writeDecimal(FrameWriter out, String text) {
+    private static AmqpFrameWriter writeDecimal(AmqpFrameWriter out, String text) {
         if (DECIMAL.matcher(text).matches()) {
             BigDecimal number = new BigDecimal(text);
             if (number.unscaledValue().bitLength() < Integer.SIZE) {

@@ -15,21 +15,21 @@ final class WaitingCommands {
     /** The memory of a command besides its bytes. */
     private static final int COMMAND_BYTES = 256;
 
-    private final Peer peer;
+    private final AmqpContext peer;
     private long bytes;
     private @Nullable CompletableFuture<Void> pause;
     private boolean isChecking;
     private int checksInPause;
 
     /** @param left completes when the command waits no longer */
-    record Entry(Command command, CompletableFuture<Void> left) {}
+    record Entry(AmqpCommand command, CompletableFuture<Void> left) {}
 
-    WaitingCommands(Peer peer) {
+    WaitingCommands(AmqpContext peer) {
         this.peer = peer;
     }
 
     /** Only while the connection reads the command. */
-    Entry add(Command command) {
+    Entry add(AmqpCommand command) {
         Entry entry = new Entry(command, new CompletableFuture<>());
         peer.connection().holdUntil(entry.left, command.bytes());
         bytes += command.bytes() + COMMAND_BYTES;
@@ -62,7 +62,7 @@ final class WaitingCommands {
     private void check() {
         if (pause != null && ++checksInPause == 2) {
             peer.outbox()
-                    .send(Outbox.method(0, AmqpMethod.CONNECTION_BLOCKED)
+                    .send(AmqpOutput.method(0, AmqpMethod.CONNECTION_BLOCKED)
                             .shortText("earlier messages are not stored yet, or a rate limit applies"));
         }
     }

@@ -12,7 +12,7 @@ import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.protocols.rabbitmq.exchange.ExchangeServices;
 import io.holdfast.protocols.rabbitmq.exchange.Topology;
-import io.holdfast.protocols.rabbitmq.exchange.route.Routes;
+import io.holdfast.protocols.rabbitmq.exchange.route.RoutingTable;
 import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.ErrorReason;
@@ -29,15 +29,15 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
 
     private static final long DRAIN_SECONDS_MAX = 5;
 
-    final BrokerParts parts;
+    final BrokerContext parts;
     final NodeConsumers consumers;
 
     private final NodeContext node;
     private final Topology topology;
     private final ExchangeServices exchanges;
-    private final Routes routes;
+    private final RoutingTable routes;
     private final LogRelay relay;
-    private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+    private final Set<ConnectionSession> sessions = ConcurrentHashMap.newKeySet();
     private final RepeatedTask periods;
     private final Topology.Listener listener = new Topology.Listener() {
         @Override
@@ -60,14 +60,14 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
         topology = queues.topology;
         exchanges = queues.exchanges;
         consumers = queues.consumers;
-        routes = new Routes(name -> queues.topology.view().get(name));
-        parts = new BrokerParts(
+        routes = new RoutingTable(name -> queues.topology.view().get(name));
+        parts = new BrokerContext(
                 node,
                 topology,
                 router,
                 bus,
                 queues.temporaries,
-                new Copies(node.state(), routes, queues.deadLetters),
+                new CopyRouter(node.state(), routes, queues.deadLetters),
                 new NodeTransactions(node, calls, Timer.of(node.timer(), node.executor())),
                 new BrokerMetrics(node.metrics().registry()));
         queues.deadLetters.start(parts);
@@ -75,7 +75,7 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
                 new SubjectRoutes(node.state(), parts.copies(), node.access().isEnforced());
         relay = new LogRelay(parts, subjects, appends);
         router.serve(new SubjectQueues(parts, subjects, relay));
-        bus.tap(new SubjectTap(parts, subjects));
+        bus.tap(new LiveRelay(parts, subjects));
         exchanges.beforeUnbinding(relay::awaitAll);
         exchanges.serve(new PublishOperation(parts));
         topology.listen(listener);
@@ -93,15 +93,15 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
                 })
                 .thenCompose(ok -> topology.findNamespace(DeclaredNames.namespace(namespace)))
                 .thenApply(found -> {
-                    Session session =
-                            new Session(this, found, contexts, exchanges.open(contexts, found.name()), revoked);
+                    ConnectionSession session = new ConnectionSession(
+                            this, found, contexts, exchanges.open(contexts, found.name()), revoked);
                     sessions.add(session);
                     node.access().openCalls().add(session);
                     return session;
                 });
     }
 
-    void forget(Session session) {
+    void forget(ConnectionSession session) {
         sessions.remove(session);
         node.access().openCalls().remove(session);
     }
@@ -111,7 +111,7 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
         sessions.forEach(this::check);
     }
 
-    private void check(Session session) {
+    private void check(ConnectionSession session) {
         Namespace now = topology.view().get(session.namespace);
         if (now == null || now.id() != session.namespaceId) {
             session.revoke(Refusal.of(

@@ -1,8 +1,8 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
@@ -20,7 +20,7 @@ public interface BrokerChannel {
      * The messages of a channel reach each queue in their order. The future fails only if the client is at fault: the exchange does not
      * exist, the permission is missing, or the message is invalid.
      */
-    CompletableFuture<Published> publish(Message message);
+    CompletableFuture<Published> publish(BrokerMessage message);
 
     /** Null, or a future before whose completion the caller must publish nothing more, nor collect messages for a commit. */
     @Nullable
@@ -33,7 +33,7 @@ public interface BrokerChannel {
     CompletableFuture<Void> synced();
 
     /** The queue can also be {@link #DIRECT_REPLY}, or {@code topic::group} for any queue group. */
-    CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms terms, MessageReceiver receiver);
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions terms, MessageReceiver receiver);
 
     CompletableFuture<Optional<Got>> get(String queue);
 
@@ -42,7 +42,7 @@ public interface BrokerChannel {
      *
      * @return what became of each message; it fails if the transaction has not committed, and the held messages then go back
      */
-    CompletableFuture<List<Published>> commit(List<Message> messages, List<HeldMessage> accepted);
+    CompletableFuture<List<Published>> commit(List<BrokerMessage> messages, List<HeldMessage> accepted);
 
     /** Cancels the consumers, and releases all that is held. Completes when other consumers can get those messages. It never fails. */
     CompletableFuture<Void> close();

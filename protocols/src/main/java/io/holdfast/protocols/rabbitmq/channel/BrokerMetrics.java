@@ -32,14 +32,14 @@ final class BrokerMetrics {
     }
 
     /** Counts a message of a subject that was due for bound queues. */
-    void fromSubject(Fate fate) {
-        if (fate != Fate.GONE) {
-            (fate == Fate.STORED ? fromSubjects : lostFromSubjects).inc();
+    void fromSubject(PublishOutcome fate) {
+        if (fate != PublishOutcome.GONE) {
+            (fate == PublishOutcome.STORED ? fromSubjects : lostFromSubjects).inc();
         }
     }
 
     /** Counts a message of a client. */
-    Published published(Fate fate) {
+    Published published(PublishOutcome fate) {
         Counter counter = switch (fate.published) {
             case STORED -> stored;
             case UNROUTED -> unrouted;

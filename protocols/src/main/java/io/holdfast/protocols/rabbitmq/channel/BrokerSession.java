@@ -1,8 +1,8 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * any thread, and fail with a {@code Refusal} whose text is for the client. One thread at a time calls; no method blocks.
  */
 public interface BrokerSession {
-    Declarations declarations();
+    BrokerDeclarations declarations();
 
     /** A new line of work, in which calls take effect in their order. */
     BrokerChannel newChannel(ConsumerConnection connection);
@@ -21,7 +21,7 @@ public interface BrokerSession {
     /** Closes the channels, and deletes the exclusive queues. Completes when the published messages have their results. It never fails. */
     CompletableFuture<Void> close();
 
-    /** What became of a published {@link Message}. */
+    /** What became of a published {@link BrokerMessage}. */
     enum Published {
         /** Each queue that it was routed to has it; a logged queue on the disks of a majority. */
         STORED,

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** One consumer of a channel, between its queue and its gateway. It can end the consumer on behalf of the node. Any thread. */
 final class ChannelConsumer implements MessageReceiver, QueueConsumer {
-    private final Source source;
+    private final SourceQueue source;
     private final HeldMessages held;
     private final HeldMessages.Timeout timeout;
     private final MessageReceiver gateway;
@@ -28,7 +28,7 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
     private final AtomicBoolean isEnding = new AtomicBoolean();
 
     /** @param gone runs when the queue no longer calls the consumer */
-    ChannelConsumer(Source source, HeldMessages held, MessageReceiver gateway, Consumer<ChannelConsumer> gone) {
+    ChannelConsumer(SourceQueue source, HeldMessages held, MessageReceiver gateway, Consumer<ChannelConsumer> gone) {
         this.source = source;
         this.held = held;
         this.gateway = gateway;

@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.channel;
 import com.google.common.primitives.Ints;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
@@ -52,7 +52,7 @@ final class ChannelConsumers implements OpenCall {
         this.queues = queues;
     }
 
-    CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms terms, MessageReceiver receiver) {
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions terms, MessageReceiver receiver) {
         RequestContext context = contexts.get();
         return find(context, queue).thenCompose(source -> {
             ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
@@ -122,7 +122,7 @@ final class ChannelConsumers implements OpenCall {
                                         new Got(found.get(), failure == null ? counts.getReady() : 0, false))));
     }
 
-    private CompletableFuture<Optional<Got>> hold(Got got, Source source) {
+    private CompletableFuture<Optional<Got>> hold(Got got, SourceQueue source) {
         List<HeldMessage> passed =
                 held.hold(List.of(got.message()), new HeldMessages.Timeout(source.timeoutNanos(), () -> {}));
         return charge(passed)
@@ -130,7 +130,7 @@ final class ChannelConsumers implements OpenCall {
                         passed.stream().findFirst().map(message -> new Got(message, got.remaining(), got.isCounted())));
     }
 
-    private CompletableFuture<Source> find(RequestContext context, String name) {
+    private CompletableFuture<SourceQueue> find(RequestContext context, String name) {
         return all.rates
                 .admit(context, 0, true)
                 .thenCompose(ok -> queues.apply(name))
@@ -138,7 +138,7 @@ final class ChannelConsumers implements OpenCall {
                     if (queue.hasTemporary()) {
                         usesTemporary = true;
                     }
-                    return Source.of(all.node.state().image(), queue);
+                    return SourceQueue.of(all.node.state().image(), queue);
                 });
     }
 

@@ -5,16 +5,16 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.QueueOwners;
-import io.holdfast.protocols.rabbitmq.exchange.route.Route;
+import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
@@ -42,7 +42,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
     // Guarded by this object.
     private final Map<Origin, Letters> underWay = new HashMap<>();
 
-    private record Started(BrokerParts parts, Courier courier) {}
+    private record Started(BrokerContext parts, CopySender courier) {}
 
     private record Origin(String namespace, String queue) {}
 
@@ -64,12 +64,12 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                 .limitTo(node.config().limits().nodeBytesInFlightMax() / 2);
     }
 
-    void start(BrokerParts parts) {
+    void start(BrokerContext parts) {
         started.complete(new Started(parts, parts.newCourier(parts.node()::ownRequest)));
     }
 
     /** Only for the steps of a line. */
-    private BrokerParts parts() {
+    private BrokerContext parts() {
         return started.join().parts;
     }
 
@@ -79,7 +79,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
             String queue,
             String exchange,
             @Nullable String routingKey,
-            Message message,
+            BrokerMessage message,
             Cause cause,
             Attempts attempts) {
         Origin origin = new Origin(namespace, queue);
@@ -89,10 +89,10 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
             return CompletableFuture.failedFuture(Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED, "too many dead letters wait for their queues", RETRY_AFTER));
         }
-        CompletableFuture<Fate> fate = new CompletableFuture<>();
+        CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
         long nowMs = System.currentTimeMillis();
         letters.line.handOver(() -> started.thenCompose(
-                        ok -> plan(origin, Deaths.noted(message, queue, cause, exchange, routingKey, nowMs)))
+                        ok -> plan(origin, DeathHeaders.noted(message, queue, cause, exchange, routingKey, nowMs)))
                 .thenCompose(copies -> sendEach(copies, attempts, fate))
                 .exceptionally(failure -> {
                     fate.completeExceptionally(failure);
@@ -122,18 +122,19 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         }
     }
 
-    private CompletableFuture<List<Copy>> plan(Origin origin, Message letter) {
-        return parts().copies().staysOnNode(origin.namespace, letter.exchange(), Deaths.keys(letter))
+    private CompletableFuture<List<MessageCopy>> plan(Origin origin, BrokerMessage letter) {
+        return parts().copies().staysOnNode(origin.namespace, letter.exchange(), DeathHeaders.keys(letter))
                 ? CompletableFuture.completedFuture(copies(origin, letter))
                 : parts().router().recentMetadata().prove().thenApply(ok -> copies(origin, letter));
     }
 
-    private List<Copy> copies(Origin origin, Message letter) {
-        Set<String> cycle = Deaths.cycle(letter);
-        Route all = route(origin, letter);
-        Route route = all.only(queue -> !cycle.contains(queue.getDeclaration().getName()));
-        Copies.Made made = parts().copies().make(letter, route);
-        List<Copy> copies = made.copies();
+    private List<MessageCopy> copies(Origin origin, BrokerMessage letter) {
+        Set<String> cycle = DeathHeaders.cycle(letter);
+        MessageRoute all = route(origin, letter);
+        MessageRoute route =
+                all.only(queue -> !cycle.contains(queue.getDeclaration().getName()));
+        CopyRouter.Made made = parts().copies().make(letter, route);
+        List<MessageCopy> copies = made.copies();
         if (copies.isEmpty()
                 && all.queues().size() + all.delayed().size()
                         > route.queues().size() + route.delayed().size()) {
@@ -154,9 +155,9 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
     }
 
     /** Without an owner, the permission for the dead-letter exchange was checked only when it was set. */
-    private Route route(Origin origin, Message letter) {
+    private MessageRoute route(Origin origin, BrokerMessage letter) {
         Principal owner = owner(origin);
-        List<String> keys = Deaths.keys(letter);
+        List<String> keys = DeathHeaders.keys(letter);
         return owner == null
                         || keys.stream()
                                 .allMatch(key -> parts().node().access().may(owner, ExchangeAccess.toUseKey(key)))
@@ -168,7 +169,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
      * Another user than the owner can have set the dead-letter exchange. That user has shown the permission for the subject only if the exchange
      * is {@code amq.topic} itself, and never the permission for a home by name.
      */
-    private boolean mayPublish(Origin origin, Message letter, Subject subject, @Nullable Home home) {
+    private boolean mayPublish(Origin origin, BrokerMessage letter, Subject subject, @Nullable Home home) {
         AccessControl access = parts().node().access();
         Principal owner = owner(origin);
         return !access.isEnforced()
@@ -184,22 +185,24 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         return owner.isEmpty() ? null : Principal.ofUser(owner);
     }
 
-    /** Like {@link Courier#send}, without the copies that an earlier attempt has stored. */
-    private CompletableFuture<Void> sendEach(List<Copy> copies, Attempts attempts, CompletableFuture<Fate> fate) {
+    /** Like {@link CopySender#send}, without the copies that an earlier attempt has stored. */
+    private CompletableFuture<Void> sendEach(
+            List<MessageCopy> copies, Attempts attempts, CompletableFuture<PublishOutcome> fate) {
         CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
-        CompletableFuture<Fate> all = CompletableFuture.completedFuture(Fate.GONE);
-        for (Copy copy : copies) {
+        CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
+        for (MessageCopy copy : copies) {
             String destination = destination(copy);
-            CompletableFuture<Fate> one = new CompletableFuture<>();
+            CompletableFuture<PublishOutcome> one = new CompletableFuture<>();
             if (attempts.hasStored(destination)) {
-                one.complete(Fate.STORED);
+                one.complete(PublishOutcome.STORED);
             } else {
-                List<Copy> due = List.of(attempts.hasTried(destination) ? withoutOverflow(copy) : copy);
+                List<MessageCopy> due = List.of(attempts.hasTried(destination) ? withoutOverflow(copy) : copy);
                 begun = begun.thenCompose(
                         ok -> started.join().courier.send(() -> CompletableFuture.completedFuture(due), one));
             }
-            all = all.thenCombine(one.exceptionally(unknown -> Fate.FAILED), (soFar, ofCopy) -> {
-                boolean isSent = ofCopy == Fate.STORED || (ofCopy == Fate.GONE && copy.isForUnknownReaders());
+            all = all.thenCombine(one.exceptionally(unknown -> PublishOutcome.FAILED), (soFar, ofCopy) -> {
+                boolean isSent = ofCopy == PublishOutcome.STORED
+                        || (ofCopy == PublishOutcome.GONE && copy.isForUnknownReaders());
                 attempts.note(destination, isSent);
                 return isSent && copy.isForUnknownReaders() ? soFar : soFar.and(ofCopy);
             });
@@ -208,29 +211,29 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         return begun;
     }
 
-    private static String destination(Copy copy) {
-        if (copy instanceof Copy.Logged logged) {
+    private static String destination(MessageCopy copy) {
+        if (copy instanceof MessageCopy.Logged logged) {
             return "topic " + logged.topic().getTopicId();
         }
-        return copy instanceof Copy.Temporary temporary
+        return copy instanceof MessageCopy.Temporary temporary
                 ? "queue " + temporary.queue().getQueueId()
                 : "live";
     }
 
-    private static Copy withoutOverflow(Copy copy) {
-        return copy instanceof Copy.Logged logged ? logged.withoutOverflow() : copy;
+    private static MessageCopy withoutOverflow(MessageCopy copy) {
+        return copy instanceof MessageCopy.Logged logged ? logged.withoutOverflow() : copy;
     }
 
     /** An invalid letter would be as invalid in each further attempt. */
-    private static Fate ofUnsent(Throwable failure) {
+    private static PublishOutcome ofUnsent(Throwable failure) {
         Refusal why = Errors.refusal(failure);
         if (why.reason() != ErrorReason.ERROR_REASON_INVALID_REQUEST) {
             throw why;
         }
-        return Fate.UNFIT;
+        return PublishOutcome.UNFIT;
     }
 
-    private Result result(Fate fate, Attempts attempts) {
+    private Result result(PublishOutcome fate, Attempts attempts) {
         Result result = switch (fate) {
             case STORED -> Result.STORED;
             case GONE -> Result.UNROUTED;
@@ -244,7 +247,8 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                         .withUnknownOutcome();
         };
         if (attempts.end(result)) {
-            (fate == Fate.STORED ? parts().metrics().deadLetters : parts().metrics().unroutedDeadLetters).inc();
+            (fate == PublishOutcome.STORED ? parts().metrics().deadLetters : parts().metrics().unroutedDeadLetters)
+                    .inc();
         }
         return result;
     }

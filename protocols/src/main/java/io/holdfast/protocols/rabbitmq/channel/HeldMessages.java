@@ -1,8 +1,8 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.queue.feed.Feed;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
@@ -53,8 +53,8 @@ final class HeldMessages {
         }
 
         @Override
-        public Message message() {
-            return Deaths.withoutPath(RoutingKeys.withoutHidden(inQueue.message()));
+        public BrokerMessage message() {
+            return DeathHeaders.withoutPath(RoutingKeys.withoutHidden(inQueue.message()));
         }
 
         @Override

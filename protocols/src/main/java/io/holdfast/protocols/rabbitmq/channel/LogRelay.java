@@ -33,14 +33,14 @@ final class LogRelay implements AutoCloseable {
     private static final long TICK_MS = 200;
     private static final long CLOSED_CHECK_MS = 5_000;
 
-    private final BrokerParts parts;
+    private final BrokerContext parts;
     private final NodeContext node;
     private final SubjectRoutes routes;
     private final AppendValidator appends;
     private final Map<PartitionReplica, PartitionRelay> relays = new ConcurrentHashMap<>();
     private final List<RepeatedTask> rounds;
 
-    LogRelay(BrokerParts parts, SubjectRoutes routes, AppendValidator appends) {
+    LogRelay(BrokerContext parts, SubjectRoutes routes, AppendValidator appends) {
         this.parts = parts;
         this.routes = routes;
         this.appends = appends;

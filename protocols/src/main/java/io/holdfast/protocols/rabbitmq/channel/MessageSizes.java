@@ -1,6 +1,6 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.record.LogRecord;
 
 /** Estimates the heap that a message occupies. */
@@ -12,7 +12,7 @@ final class MessageSizes {
 
     private MessageSizes() {}
 
-    static long bytes(Message message) {
+    static long bytes(BrokerMessage message) {
         return MESSAGE_BYTES
                 + message.body().size()
                 + message.headers().values().stream()

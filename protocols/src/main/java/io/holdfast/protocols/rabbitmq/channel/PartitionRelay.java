@@ -32,7 +32,7 @@ final class PartitionRelay {
     /** Without bindings, a new leader would repeat nothing, so the offset is stored less often. */
     private static final int TICKS_PER_IDLE_SAVE = 5;
 
-    private final BrokerParts parts;
+    private final BrokerContext parts;
     private final SubjectRoutes routes;
     private final PartitionReplica replica;
     private final long term;
@@ -68,7 +68,7 @@ final class PartitionRelay {
         }
     }
 
-    PartitionRelay(BrokerParts parts, SubjectRoutes routes, PartitionReplica replica) {
+    PartitionRelay(BrokerContext parts, SubjectRoutes routes, PartitionReplica replica) {
         this.parts = parts;
         this.routes = routes;
         this.replica = replica;
@@ -124,11 +124,12 @@ final class PartitionRelay {
             replica.relay().setBlocked(!lagging.isEmpty());
             advance(
                     main,
-                    copy -> !(copy instanceof Copy.Logged logged
+                    copy -> !(copy instanceof MessageCopy.Logged logged
                             && lagging.containsKey(logged.topic().getTopicId())));
             lagging.forEach((topicId, cursor) -> advance(
                     cursor,
-                    copy -> copy instanceof Copy.Logged logged && logged.topic().getTopicId() == topicId));
+                    copy -> copy instanceof MessageCopy.Logged logged
+                            && logged.topic().getTopicId() == topicId));
             Map<Long, CompletableFuture<Void>> passed =
                     waits.headMap(lowest(cursors().filter(cursor -> !cursor.isFull)), true);
             passed.values().forEach(wait -> wait.complete(null));
@@ -146,7 +147,7 @@ final class PartitionRelay {
         return cursors.mapToLong(cursor -> cursor.offset).min().orElseThrow();
     }
 
-    private void advance(Cursor cursor, Predicate<Copy> isWanted) {
+    private void advance(Cursor cursor, Predicate<MessageCopy> isWanted) {
         if (cursor.isBusy || cursor.awaitsTick) {
             return;
         }

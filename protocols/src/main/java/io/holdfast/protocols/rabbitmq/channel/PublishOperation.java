@@ -1,7 +1,7 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.request.Operation;
@@ -19,28 +19,28 @@ final class PublishOperation implements Operation<PublishToExchangeRequest, Publ
     private static final List<String> LABELS =
             Arrays.stream(MessageProperty.values()).map(MessageProperty::label).toList();
 
-    private final BrokerParts parts;
+    private final BrokerContext parts;
 
-    PublishOperation(BrokerParts parts) {
+    PublishOperation(BrokerContext parts) {
         this.parts = parts;
     }
 
     @Override
     public CompletableFuture<PublishToExchangeResponse> run(RequestContext context, PublishToExchangeRequest request) {
-        Message message = new Message(
+        BrokerMessage message = new BrokerMessage(
                 request.getExchange(),
                 request.getRoutingKey(),
                 properties(request.getPropertiesMap()),
                 request.getHeadersMap(),
                 request.getBody());
-        return new Publisher(parts, () -> context, DeclaredNames.namespace(request.getNamespace()), true)
+        return new ChannelPublisher(parts, () -> context, DeclaredNames.namespace(request.getNamespace()), true)
                 .publish(message)
                 .thenApply(fate -> {
                     parts.metrics().published(fate);
                     fate.checkNotLost();
                     return PublishToExchangeResponse.newBuilder()
                             .setHeader(parts.node().headers().header())
-                            .setRouted(fate == Fate.STORED)
+                            .setRouted(fate == PublishOutcome.STORED)
                             .build();
                 });
     }

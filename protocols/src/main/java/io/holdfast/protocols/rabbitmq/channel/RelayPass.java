@@ -34,11 +34,11 @@ final class RelayPass {
     /** Of the copies. A pass takes at least one record. */
     private static final long BYTES_MAX = 1 << 20;
 
-    private final BrokerParts parts;
+    private final BrokerContext parts;
     private final SubjectRoutes routes;
     private final PartitionReplica replica;
-    private final Predicate<Copy> isWanted;
-    private final Courier courier;
+    private final Predicate<MessageCopy> isWanted;
+    private final CopySender courier;
     private final Line line;
     private final MemoryShare memory;
     private final List<CompletableFuture<?>> sent = new ArrayList<>();
@@ -54,10 +54,10 @@ final class RelayPass {
     record Result(long nextOffset, Map<Long, Miss> misses) {}
 
     RelayPass(
-            BrokerParts parts,
+            BrokerContext parts,
             SubjectRoutes routes,
             PartitionReplica replica,
-            Predicate<Copy> isWanted,
+            Predicate<MessageCopy> isWanted,
             int recordsMax) {
         this.parts = parts;
         this.routes = routes;
@@ -110,9 +110,10 @@ final class RelayPass {
                 RecordSubjects.without(record),
                 topic.getName(),
                 LiveMessage.Origin.LOG);
-        CompletableFuture<Fate> all = CompletableFuture.completedFuture(Fate.GONE);
+        CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
         try {
-            List<Copy> copies = routes.copies(message).stream().filter(isWanted).toList();
+            List<MessageCopy> copies =
+                    routes.copies(message).stream().filter(isWanted).toList();
             if (copies.isEmpty()) {
                 return;
             }
@@ -123,17 +124,17 @@ final class RelayPass {
                 return;
             }
             bytesLeft -= MessageSizes.bytes(record) * copies.size();
-            for (Copy copy : copies) {
-                all = all.thenCombine(send(copy, offset), Fate::and);
+            for (MessageCopy copy : copies) {
+                all = all.thenCombine(send(copy, offset), PublishOutcome::and);
             }
             all = all.whenComplete((fate, failure) -> memory.release(bytes));
         } catch (Refusal invalid) {
-            all = CompletableFuture.completedFuture(Fate.UNFIT);
+            all = CompletableFuture.completedFuture(PublishOutcome.UNFIT);
         }
         recordsLeft--;
         sent.add(all.thenAccept(fate -> {
             parts.metrics().fromSubject(fate);
-            if (fate == Fate.UNFIT) {
+            if (fate == PublishOutcome.UNFIT) {
                 LOG.warn(
                         "a bound queue cannot take the record {}/{}@{}, which is too large or invalid for it: read it from its topic",
                         topic.getName(),
@@ -163,19 +164,19 @@ final class RelayPass {
     }
 
     /** A copy for a logged queue that is full or silent is no dead letter and no loss: a later pass repeats it. */
-    private CompletableFuture<Fate> send(Copy copy, long offset) {
-        if (!(copy instanceof Copy.Logged logged)) {
+    private CompletableFuture<PublishOutcome> send(MessageCopy copy, long offset) {
+        if (!(copy instanceof MessageCopy.Logged logged)) {
             return courier.send(line, List.of(copy));
         }
         return courier.send(line, List.of(logged.withoutOverflow())).thenApply(fate -> {
-            if (fate.published != Published.NOT_STORED || fate == Fate.UNFIT) {
+            if (fate.published != Published.NOT_STORED || fate == PublishOutcome.UNFIT) {
                 return fate;
             }
             misses.merge(
                     logged.topic().getTopicId(),
-                    new Miss(logged.topic().getName(), offset, fate == Fate.NO_ROOM),
+                    new Miss(logged.topic().getName(), offset, fate == PublishOutcome.NO_ROOM),
                     (one, other) -> one.offset < other.offset ? one : other);
-            return Fate.GONE;
+            return PublishOutcome.GONE;
         });
     }
 }

@@ -2,16 +2,16 @@ package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.message.QueueConsumer;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.LiveSubscription;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class ReplyConsumer implements LiveReceiver, QueueConsumer {
 
     private final MessageReceiver receiver;
     private final Executor executor;
-    private final Backlog backlog;
+    private final SubscriberBacklog backlog;
     private final LiveSubscription subscription;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -44,7 +44,7 @@ final class ReplyConsumer implements LiveReceiver, QueueConsumer {
     private volatile boolean isCancelled;
 
     /** There is no queue to which it could return. */
-    private record Reply(Message message) implements HeldMessage {
+    private record Reply(BrokerMessage message) implements HeldMessage {
         @Override
         public int deliveryCount() {
             return 1;
@@ -138,7 +138,7 @@ final class ReplyConsumer implements LiveReceiver, QueueConsumer {
     }
 
     @Override
-    public Backlog backlog() {
+    public SubscriberBacklog backlog() {
         return backlog;
     }
 

@@ -1,10 +1,10 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Joins the publishing and the consuming half of a channel. Direct replies and commits need both. */
 final class SessionChannel implements BrokerChannel {
-    private final BrokerParts parts;
-    private final Publisher publisher;
+    private final BrokerContext parts;
+    private final ChannelPublisher publisher;
     private final ChannelConsumers consumers;
     private final Consumer<SessionChannel> onClosed;
     private volatile @Nullable ReplyConsumer replies;
@@ -28,7 +28,10 @@ final class SessionChannel implements BrokerChannel {
     private @Nullable CompletableFuture<Void> closed;
 
     SessionChannel(
-            BrokerParts parts, Publisher publisher, ChannelConsumers consumers, Consumer<SessionChannel> onClosed) {
+            BrokerContext parts,
+            ChannelPublisher publisher,
+            ChannelConsumers consumers,
+            Consumer<SessionChannel> onClosed) {
         this.parts = parts;
         this.publisher = publisher;
         this.consumers = consumers;
@@ -36,7 +39,7 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
-    public CompletableFuture<Published> publish(Message message) {
+    public CompletableFuture<Published> publish(BrokerMessage message) {
         try {
             return publisher.publish(withReplyAddress(message)).thenApply(parts.metrics()::published);
         } catch (Refusal refusal) {
@@ -44,7 +47,7 @@ final class SessionChannel implements BrokerChannel {
         }
     }
 
-    private Message withReplyAddress(Message message) {
+    private BrokerMessage withReplyAddress(BrokerMessage message) {
         if (!DIRECT_REPLY.equals(message.properties().text(MessageProperty.REPLY_TO))) {
             return message;
         }
@@ -67,7 +70,7 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
-    public CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms terms, MessageReceiver receiver) {
+    public CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions terms, MessageReceiver receiver) {
         if (!queue.equals(DIRECT_REPLY)) {
             return consumers.consume(queue, terms, receiver);
         }
@@ -97,7 +100,7 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
-    public CompletableFuture<List<Published>> commit(List<Message> messages, List<HeldMessage> accepted) {
+    public CompletableFuture<List<Published>> commit(List<BrokerMessage> messages, List<HeldMessage> accepted) {
         List<HeldMessage> held = List.copyOf(accepted);
         CompletableFuture<List<Published>> result = CompletableFuture.completedFuture(messages)
                 .thenCompose(all -> publisher.commit(

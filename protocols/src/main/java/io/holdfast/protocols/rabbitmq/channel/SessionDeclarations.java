@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** What gateways see of a {@link TopologySession}. To them, the address of a direct reply is a queue too. */
-final class SessionDeclarations implements Declarations {
+final class SessionDeclarations implements BrokerDeclarations {
     private final TopologySession session;
     private final LiveBus bus;
 

@@ -4,12 +4,12 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.RecordConversion;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.FallbackTopic;
-import io.holdfast.protocols.rabbitmq.exchange.route.Route;
+import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.HeaderNames;
@@ -30,7 +30,12 @@ final class SubjectCopies {
     }
 
     /** Adds them to the copies for the queues. */
-    static void add(MetadataImage image, Message message, Route route, Copies.Made made, Permission permission) {
+    static void add(
+            MetadataImage image,
+            BrokerMessage message,
+            MessageRoute route,
+            CopyRouter.Made made,
+            Permission permission) {
         Subject subject = route.reachesSubjects() || route.reachesSubjectsDelayed()
                 ? RoutingKeySubjects.subject(message.routingKey())
                 : null;
@@ -42,12 +47,12 @@ final class SubjectCopies {
         TopicRow topic = home == null ? FallbackTopic.forSessions(image, subject) : home.topic();
         if (topic != null) {
             made.copies()
-                    .removeIf(copy ->
-                            copy instanceof Copy.Logged logged && logged.topic().getTopicId() == topic.getTopicId());
+                    .removeIf(copy -> copy instanceof MessageCopy.Logged logged
+                            && logged.topic().getTopicId() == topic.getTopicId());
             made.copies()
                     .add(
                             route.reachesSubjects()
-                                    ? new Copy.Logged(
+                                    ? new MessageCopy.Logged(
                                             topic,
                                             subject,
                                             RecordSubjects.with(made.record(), subject, replyTo),
@@ -57,7 +62,7 @@ final class SubjectCopies {
         }
         if (route.reachesSubjects()) {
             made.copies()
-                    .add(new Copy.Live(new LiveMessage(
+                    .add(new MessageCopy.Live(new LiveMessage(
                             subject,
                             replyTo,
                             made.record(),
@@ -74,16 +79,16 @@ final class SubjectCopies {
         return isQueue ? null : home;
     }
 
-    static @Nullable Subject replyTo(Message message) {
+    static @Nullable Subject replyTo(BrokerMessage message) {
         return ReplyAddresses.inbox(message.properties().text(MessageProperty.REPLY_TO));
     }
 
-    private static Copy scheduled(TopicRow topic, Subject subject, Message message) {
+    private static MessageCopy scheduled(TopicRow topic, Subject subject, BrokerMessage message) {
         long nowMs = System.currentTimeMillis();
-        Record record = Copies.delayed(RoutingKeys.withoutHidden(message), nowMs).record().toBuilder()
+        Record record = CopyRouter.delayed(RoutingKeys.withoutHidden(message), nowMs).record().toBuilder()
                 .setSubject(subject.toString())
                 .build();
-        return new Copy.Logged(topic, subject, RecordConversion.toLog(record, nowMs), record, null);
+        return new MessageCopy.Logged(topic, subject, RecordConversion.toLog(record, nowMs), record, null);
     }
 
     /** Whether a record is such a copy of a delayed message. The queues have copies of their own. */

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets the publishers of subjects store their messages in the queues that are bound to {@code amq.topic}. Any thread. */
 final class SubjectQueues implements BoundQueues {
-    private final BrokerParts parts;
+    private final BrokerContext parts;
     private final SubjectRoutes routes;
     private final LogRelay relay;
 
-    SubjectQueues(BrokerParts parts, SubjectRoutes routes, LogRelay relay) {
+    SubjectQueues(BrokerContext parts, SubjectRoutes routes, LogRelay relay) {
         this.parts = parts;
         this.routes = routes;
         this.relay = relay;
@@ -48,33 +48,34 @@ final class SubjectQueues implements BoundQueues {
 
     private final class QueueSender implements BoundQueues.Sender {
         private final Line line = new Line(parts.node().executor());
-        private final Courier courier = parts.newCourier(parts.node()::ownRequest);
+        private final CopySender courier = parts.newCourier(parts.node()::ownRequest);
 
         @Override
         public CompletableFuture<Void> send(LiveMessage message) {
 
-            List<Copy> copies;
+            List<MessageCopy> copies;
             try {
                 copies = new ArrayList<>(routes.copies(message));
             } catch (Refusal invalid) {
                 return CompletableFuture.failedFuture(invalid);
             }
             Limits limits = parts.node().config().limits();
-            boolean isTooLarge = copies.removeIf(copy -> copy instanceof Copy.Logged logged
+            boolean isTooLarge = copies.removeIf(copy -> copy instanceof MessageCopy.Logged logged
                     && message.record().sizeInBytes()
                             > logged.bytesMax(parts.node().state().image(), limits));
-            return courier.send(line, copies).thenAccept(known -> check(isTooLarge ? known.and(Fate.UNFIT) : known));
+            return courier.send(line, copies)
+                    .thenAccept(known -> check(isTooLarge ? known.and(PublishOutcome.UNFIT) : known));
         }
 
-        private void check(Fate fate) {
+        private void check(PublishOutcome fate) {
             parts.metrics().fromSubject(fate);
-            if (fate == Fate.REFUSED || fate == Fate.NO_ROOM) {
+            if (fate == PublishOutcome.REFUSED || fate == PublishOutcome.NO_ROOM) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_TOPIC_FULL,
                         "try again later: a queue that is bound to amq.topic is full",
-                        fate == Fate.REFUSED ? Map.of(OVERFLOW, "true") : Map.of());
+                        fate == PublishOutcome.REFUSED ? Map.of(OVERFLOW, "true") : Map.of());
             }
-            if (fate == Fate.UNFIT) {
+            if (fate == PublishOutcome.UNFIT) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
                         "send a smaller message: a queue that is bound to amq.topic does not take this one");

@@ -4,14 +4,14 @@ import com.google.common.base.Utf8;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.node.log.RecordConversion;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.protocols.rabbitmq.exchange.route.Route;
+import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.HeaderNames;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 /** Routes the messages of subjects through {@code amq.topic}, and makes the copies for its queues. Any thread. */
 final class SubjectRoutes {
     private final ClusterState state;
-    private final Copies copies;
+    private final CopyRouter copies;
     private final boolean isSecured;
     private volatile Known known = new Known(MetadataImage.EMPTY, false);
 
     private record Known(MetadataImage image, boolean hasBindings) {}
 
-    SubjectRoutes(ClusterState state, Copies copies, boolean isSecured) {
+    SubjectRoutes(ClusterState state, CopyRouter copies, boolean isSecured) {
         this.state = state;
         this.copies = copies;
         this.isSecured = isSecured;
@@ -60,23 +60,23 @@ final class SubjectRoutes {
      *
      * @throws Refusal if the message is invalid for queues
      */
-    List<Copy> copies(LiveMessage live) {
-        Route route = route(live);
+    List<MessageCopy> copies(LiveMessage live) {
+        MessageRoute route = route(live);
         if (route == null) {
             return List.of();
         }
-        Message message = message(live);
+        BrokerMessage message = message(live);
         if (isSecured && live.origin() != LiveMessage.Origin.PUBLISHER) { // the log does not say who has written it
             message = message.withProperties(message.properties().with(MessageProperty.USER_ID, null));
         }
-        List<Copy> made = copies.make(message, route).copies();
-        made.removeIf(copy ->
-                copy instanceof Copy.Logged logged && logged.topic().getName().equals(live.home()));
+        List<MessageCopy> made = copies.make(message, route).copies();
+        made.removeIf(copy -> copy instanceof MessageCopy.Logged logged
+                && logged.topic().getName().equals(live.home()));
         return made;
     }
 
     /** Null if it has no queue. A binding can name the subject with or without its codes. */
-    private @Nullable Route route(LiveMessage live) {
+    private @Nullable MessageRoute route(LiveMessage live) {
         if (!hasBindings()
                 || live.subject().isInbox()
                 || (live.origin() == LiveMessage.Origin.LOG && SubjectCopies.wasDelayed(live.record()))) {
@@ -84,7 +84,7 @@ final class SubjectRoutes {
         }
         String subject = live.subject().toString();
         String key = RoutingKeySubjects.key(live.subject());
-        Route route = copies.route(
+        MessageRoute route = copies.route(
                 DeclaredNames.ROOT,
                 ExchangeAccess.SUBJECTS,
                 key.equals(subject) ? List.of(key) : List.of(key, subject),
@@ -93,13 +93,13 @@ final class SubjectRoutes {
     }
 
     /** A key that is too long for AMQP is cut, and a header has the whole subject. */
-    private static Message message(LiveMessage live) {
+    private static BrokerMessage message(LiveMessage live) {
         String whole = RoutingKeySubjects.key(live.subject());
         String key = whole;
         while (!isShort(key)) {
             key = key.substring(0, key.offsetByCodePoints(key.length(), -1));
         }
-        Message message = MessageRecords.toMessage(RecordConversion.toApi(live.record()), key)
+        BrokerMessage message = MessageRecords.toMessage(RecordConversion.toApi(live.record()), key)
                 .withAddress(ExchangeAccess.SUBJECTS, key);
         if (key.length() < whole.length()) {
             Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());

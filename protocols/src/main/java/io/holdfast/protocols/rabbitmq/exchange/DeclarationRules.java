@@ -1,7 +1,7 @@
 package io.holdfast.protocols.rabbitmq.exchange;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.Arguments;
+import io.holdfast.node.message.DeclarationArguments;
 import io.holdfast.node.message.IgnoredArguments;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.TypedValues;
@@ -52,7 +52,7 @@ final class DeclarationRules {
     static Exchange checked(Exchange exchange) {
         TopologyLimits.checkName("name of the exchange", exchange.getName());
         TopologyLimits.checkRow(exchange, exchange.getArgumentsMap());
-        Arguments arguments = arguments(exchange);
+        DeclarationArguments arguments = arguments(exchange);
         arguments.name(ALTERNATE);
         ExchangeType type = exchange.getType();
         if (exchange.getDelayed() && arguments.name(DELAYED_TYPE) != null) {
@@ -82,8 +82,8 @@ final class DeclarationRules {
         return arguments(exchange).name(ALTERNATE);
     }
 
-    private static Arguments arguments(Exchange exchange) {
-        return new Arguments("exchange '" + exchange.getName() + "'", exchange.getArgumentsMap());
+    private static DeclarationArguments arguments(Exchange exchange) {
+        return new DeclarationArguments("exchange '" + exchange.getName() + "'", exchange.getArgumentsMap());
     }
 
     /** The declaration as it is stored. An exclusive queue ends with its connection, so it is never durable. */
@@ -122,7 +122,7 @@ final class DeclarationRules {
 
     static void checkFits(Binding binding, Exchange source) {
         if (source.getType() == ExchangeType.EXCHANGE_TYPE_HEADERS) {
-            new Arguments("a binding of exchange '" + source.getName() + "'", binding.getArgumentsMap())
+            new DeclarationArguments("a binding of exchange '" + source.getName() + "'", binding.getArgumentsMap())
                     .choice("x-match", List.of("all", "any", "all-with-x", "any-with-x"));
         }
     }
@@ -217,8 +217,9 @@ final class DeclarationRules {
             if (!value.equals(asked.get(setting))) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_DECLARATION_MISMATCH,
-                        "declare " + Lookups.describe(kind, namespace, name) + " as it is, or delete it first: its "
-                                + setting + " is " + value + ", not " + asked.get(setting),
+                        "declare " + TopologyLookups.describe(kind, namespace, name)
+                                + " as it is, or delete it first: its " + setting + " is " + value + ", not "
+                                + asked.get(setting),
                         Map.of("setting", setting, kind, name));
             }
         });

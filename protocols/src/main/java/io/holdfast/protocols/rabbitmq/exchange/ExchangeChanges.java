@@ -57,10 +57,10 @@ final class ExchangeChanges {
         Exchange exchange = DeclarationRules.checked(asked);
         return changes.run(context, image -> {
             Exchange existing =
-                    Lookups.namespace(image, exchange.getNamespace()).exchange(exchange.getName());
+                    TopologyLookups.namespace(image, exchange.getNamespace()).exchange(exchange.getName());
             if (existing != null) {
                 DeclarationRules.checkEquivalent(existing, exchange);
-                return new Step.Done<>(existing);
+                return new TopologyStep.Done<>(existing);
             }
             DeclarationRules.checkNotReserved("exchange", exchange.getName());
             TopologyLimits.checkRoom(image, memory);
@@ -72,8 +72,8 @@ final class ExchangeChanges {
             }
             access.check(context, "DeclareExchange", needs);
             return isPlanOnly
-                    ? new Step.Done<>(exchange)
-                    : new Step.Last<>(
+                    ? new TopologyStep.Done<>(exchange)
+                    : new TopologyStep.Last<>(
                             TopologyChanges.in(exchange.getNamespace())
                                     .setCreateExchange(exchange)
                                     .build(),
@@ -91,16 +91,17 @@ final class ExchangeChanges {
         DeclarationRules.checkNotReserved("exchange", name);
         access.check(context, "DeleteExchange", ExchangeAccess.exchange(ACTION_DELETE, namespace, name));
         return remove(context, !ifUnused && mayGetSubjects(namespace, name), image -> {
-            Namespace found = Lookups.namespace(image, namespace);
+            Namespace found = TopologyLookups.namespace(image, namespace);
             if (ifUnused && !found.bindingsFrom(name).isEmpty()) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_IN_USE,
-                        "remove its bindings first: " + Lookups.describe("exchange", namespace, name) + " is in use",
+                        "remove its bindings first: " + TopologyLookups.describe("exchange", namespace, name)
+                                + " is in use",
                         Map.of("exchange", name));
             }
             return found.exchange(name) == null
-                    ? Step.unchanged()
-                    : Step.change(TopologyChanges.in(namespace)
+                    ? TopologyStep.unchanged()
+                    : TopologyStep.change(TopologyChanges.in(namespace)
                             .setDeleteExchange(DeleteExchangeCommand.newBuilder()
                                     .setName(name)
                                     .setIfUnused(ifUnused)));
@@ -110,19 +111,19 @@ final class ExchangeChanges {
     CompletableFuture<Boolean> bind(RequestContext context, Binding binding, long connection) {
         List<Need> needs = checked(context, "Bind", binding);
         return changes.run(context, image -> {
-            Namespace namespace = Lookups.namespace(image, binding.getNamespace());
-            DeclarationRules.checkFits(binding, Lookups.exchange(namespace, binding.getSource()));
+            Namespace namespace = TopologyLookups.namespace(image, binding.getNamespace());
+            DeclarationRules.checkFits(binding, TopologyLookups.exchange(namespace, binding.getSource()));
             if (binding.hasQueue()) {
                 checkUsable(context, "Bind", queueOf(image, namespace, binding), connection);
             } else {
-                Lookups.exchange(namespace, binding.getExchange());
+                TopologyLookups.exchange(namespace, binding.getExchange());
             }
             if (namespace.bindings().get(BindingKey.of(binding)) != null) {
-                return Step.unchanged();
+                return TopologyStep.unchanged();
             }
             TopologyLimits.checkRoom(image, memory);
             audit(context, "Bind", needs, namespace, binding);
-            return Step.change(TopologyChanges.in(namespace.name()).setBind(binding));
+            return TopologyStep.change(TopologyChanges.in(namespace.name()).setBind(binding));
         });
     }
 
@@ -133,7 +134,7 @@ final class ExchangeChanges {
     }
 
     private static DeclaredQueue queueOf(MetadataImage image, Namespace namespace, Binding binding) {
-        DeclaredQueue queue = Lookups.queueOrGroup(image, namespace.name(), binding.getQueue());
+        DeclaredQueue queue = TopologyLookups.queueOrGroup(image, namespace.name(), binding.getQueue());
         if (namespace.queue(binding.getQueue()) == null) {
             throw Refusal.invalid(
                     "declare and bind the queue '" + queue.getLogged().getTopic() + "' instead: '" + binding.getQueue()
@@ -147,22 +148,22 @@ final class ExchangeChanges {
         DeclaredQueue known = topology.queue(binding.getNamespace(), binding.getQueue());
         boolean isDurable = binding.hasExchange() || (known != null && known.hasLogged());
         return remove(context, isDurable && mayGetSubjects(binding.getNamespace(), binding.getSource()), image -> {
-            Namespace namespace = Lookups.namespace(image, binding.getNamespace());
+            Namespace namespace = TopologyLookups.namespace(image, binding.getNamespace());
             DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
             if (queue != null && !topology.hosts().hasEnded(queue)) {
                 checkUsable(context, "Unbind", queue, connection);
             }
             if (namespace.bindings().get(BindingKey.of(binding)) == null) {
-                return Step.unchanged();
+                return TopologyStep.unchanged();
             }
             audit(context, "Unbind", needs, namespace, binding);
-            return Step.change(TopologyChanges.in(namespace.name()).setUnbind(binding));
+            return TopologyStep.change(TopologyChanges.in(namespace.name()).setUnbind(binding));
         });
     }
 
     /** @param endsRelay whether records that are on their way from the log may need a binding that the plan removes */
     private CompletableFuture<Boolean> remove(
-            RequestContext context, boolean endsRelay, Function<MetadataImage, Step<Boolean>> plan) {
+            RequestContext context, boolean endsRelay, Function<MetadataImage, TopologyStep<Boolean>> plan) {
         return endsRelay
                 ? relayed.apply(context).thenCompose(ok -> changes.run(context, plan))
                 : changes.run(context, plan);

@@ -33,12 +33,12 @@ final class NamespaceChanges {
         access.check(context, "DeclareNamespace", List.of(Need.cluster(ACTION_CREATE), all(ACTION_CREATE, name)));
         TopologyLimits.checkName("name of the namespace", name);
         return changes.run(context, image -> {
-            Lookups.checkLevel(image);
+            TopologyLookups.checkLevel(image);
             if (image.namespaces().get(name) != null) {
-                return Step.unchanged();
+                return TopologyStep.unchanged();
             }
             TopologyLimits.checkNewNamespace(image, name);
-            return Step.change(TopologyChanges.in(name).setCreateNamespace(true));
+            return TopologyStep.change(TopologyChanges.in(name).setCreateNamespace(true));
         });
     }
 
@@ -54,18 +54,19 @@ final class NamespaceChanges {
             throw Refusal.invalid("name another namespace: '/' cannot be deleted");
         }
         return changes.run(context, image -> {
-            Lookups.checkLevel(image);
+            TopologyLookups.checkLevel(image);
             Namespace namespace = image.namespaces().get(name);
             if (namespace == null) {
-                return Step.unchanged();
+                return TopologyStep.unchanged();
             }
             List<DeclaredQueue> logged = namespace.queues().values().stream()
                     .filter(DeclaredQueue::hasLogged)
                     .limit(LOGGED_AT_ONCE_MAX)
                     .toList();
             return logged.isEmpty()
-                    ? Step.change(TopologyChanges.in(name).setDeleteNamespace(true))
-                    : new Step.First<>(QueueRemoval.command(image, logged).build());
+                    ? TopologyStep.change(TopologyChanges.in(name).setDeleteNamespace(true))
+                    : new TopologyStep.First<>(
+                            QueueRemoval.command(image, logged).build());
         });
     }
 

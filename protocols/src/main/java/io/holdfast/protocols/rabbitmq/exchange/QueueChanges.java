@@ -67,7 +67,7 @@ final class QueueChanges {
     /** The counts come from the place of the queue, so it can take messages when the future completes. */
     CompletableFuture<QueueStatus> declare(RequestContext context, DeclareQueueRequest request, long connection) {
         // A node that has not heard of a group yet would declare a queue that hides it.
-        return Lookups.mayBeGroup(request.getDeclaration().getName())
+        return TopologyLookups.mayBeGroup(request.getDeclaration().getName())
                 ? topology.refreshed().thenCompose(ok -> checkAndDeclare(context, request, connection))
                 : checkAndDeclare(context, request, connection);
     }
@@ -85,7 +85,7 @@ final class QueueChanges {
         if (declaration.getExclusive() && connection == QueueHosts.OPERATOR) {
             throw Refusal.invalid("declare an exclusive queue over AMQP or STOMP: it needs a connection that owns it");
         }
-        if (Lookups.group(node.state().image(), declaration.getNamespace(), declaration.getName()) == null) {
+        if (TopologyLookups.group(node.state().image(), declaration.getNamespace(), declaration.getName()) == null) {
             access.checkQuietly(
                     context,
                     QueuePlan.CALL,
@@ -162,7 +162,8 @@ final class QueueChanges {
                         failure instanceof TimeoutException
                                 ? Refusal.of(
                                         ErrorReason.ERROR_REASON_UNAVAILABLE,
-                                        "try again in a moment: the node of " + Lookups.describe(queue.getDeclaration())
+                                        "try again in a moment: the node of "
+                                                + TopologyLookups.describe(queue.getDeclaration())
                                                 + " has not answered")
                                 : failure));
     }
@@ -171,7 +172,7 @@ final class QueueChanges {
     CompletableFuture<DeclaredQueue> find(
             RequestContext context, String call, Action action, String namespace, String name, long connection) {
         MetadataImage image = node.state().image();
-        DeclaredQueue group = Lookups.group(image, namespace, name);
+        DeclaredQueue group = TopologyLookups.group(image, namespace, name);
         boolean isGroup = group != null && topology.queue(namespace, name) == null;
         Need byName = ExchangeAccess.queue(action, namespace, name);
         if (!isGroup) {
@@ -217,7 +218,7 @@ final class QueueChanges {
     record Conditions(boolean ifUnused, boolean ifEmpty) {}
 
     private CompletableFuture<Long> delete(RequestContext context, DeclaredQueue queue, Conditions conditions) {
-        if (Lookups.isGroup(queue)) {
+        if (TopologyLookups.isGroup(queue)) {
             throw Refusal.invalid("delete the group with holdfast queue delete: '"
                     + queue.getDeclaration().getName() + "' is not a declared queue");
         }
@@ -238,8 +239,8 @@ final class QueueChanges {
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)
-                                    ? Step.change(QueueRemoval.command(image, List.of(queue)))
-                                    : Step.unchanged()))
+                                    ? TopologyStep.change(QueueRemoval.command(image, List.of(queue)))
+                                    : TopologyStep.unchanged()))
                     .thenApply(isChanged -> counts.getReady());
         });
     }
@@ -270,7 +271,7 @@ final class QueueChanges {
     private static Refusal inUse(DeclaredQueue queue, String advice, String state, String has) {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_IN_USE,
-                advice + Lookups.describe(queue.getDeclaration()) + state,
+                advice + TopologyLookups.describe(queue.getDeclaration()) + state,
                 Map.of("queue", queue.getDeclaration().getName(), "has", has));
     }
 }

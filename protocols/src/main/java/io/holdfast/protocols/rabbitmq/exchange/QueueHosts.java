@@ -77,7 +77,7 @@ final class QueueHosts {
     DeclaredQueue usable(DeclaredQueue queue, long connection) {
         QueueDeclaration declaration = queue.getDeclaration();
         if (hasEnded(queue)) {
-            throw Lookups.noQueue(declaration.getNamespace(), declaration.getName());
+            throw TopologyLookups.noQueue(declaration.getNamespace(), declaration.getName());
         }
         if (declaration.getExclusive()
                 && connection != OPERATOR
@@ -90,7 +90,7 @@ final class QueueHosts {
     static Refusal locked(QueueDeclaration queue, String why) {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_QUEUE_LOCKED,
-                "choose another name: " + Lookups.describe(queue) + " " + why,
+                "choose another name: " + TopologyLookups.describe(queue) + " " + why,
                 Map.of("queue", queue.getName()));
     }
 }

@@ -36,7 +36,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what one declaration of a queue has to do. See {@link TopologyChanges}. Immutable. */
-final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
+final class QueuePlan implements Function<MetadataImage, TopologyStep<DeclaredQueue>> {
     static final String CALL = "DeclareQueue";
 
     private final NodeContext node;
@@ -60,31 +60,31 @@ final class QueuePlan implements Function<MetadataImage, Step<DeclaredQueue>> {
     }
 
     @Override
-    public Step<DeclaredQueue> apply(MetadataImage image) {
+    public TopologyStep<DeclaredQueue> apply(MetadataImage image) {
         DeclaredQueue existing =
-                Lookups.namespace(image, declaration.getNamespace()).queue(declaration.getName());
+                TopologyLookups.namespace(image, declaration.getNamespace()).queue(declaration.getName());
         if (existing != null) { // the caller was not asked for this if a group has the same name
             node.access().checkQuietly(context, CALL, List.of(ExchangeAccess.queue(ACTION_CREATE, existing)));
         }
         if (existing != null && hosts.hasEnded(existing)) {
-            return new Step.First<>(
+            return new TopologyStep.First<>(
                     QueueRemoval.command(image, List.of(existing)).build());
         }
         if (existing != null) {
             checkEquivalent(image, hosts.usable(existing, connection));
-            return new Step.Done<>(existing);
+            return new TopologyStep.Done<>(existing);
         }
-        DeclaredQueue group = Lookups.group(image, declaration.getNamespace(), declaration.getName());
+        DeclaredQueue group = TopologyLookups.group(image, declaration.getNamespace(), declaration.getName());
         if (group != null) {
             node.access().checkQuietly(context, CALL, ExchangeAccess.toConsume(group));
             DeclarationRules.checkStandsForGroup(declaration);
-            return new Step.Done<>(group);
+            return new TopologyStep.Done<>(group);
         }
         TopologyLimits.checkRoom(image, node.memory().state());
         CreateQueueCommand command = DeclarationRules.isTemporary(declaration) ? temporary() : logged(image);
         return request.getPlanOnly()
-                ? new Step.Done<>(command.getQueue())
-                : new Step.Last<>(
+                ? new TopologyStep.Done<>(command.getQueue())
+                : new TopologyStep.Last<>(
                         TopologyChanges.in(declaration.getNamespace())
                                 .setCreateQueue(command)
                                 .build(),

@@ -65,8 +65,8 @@ final class QueueRemoval {
         changes.run(
                         node.ownRequest(),
                         image -> queues.stream().anyMatch(image.namespaces()::has)
-                                ? Step.change(command(image, queues))
-                                : Step.unchanged())
+                                ? TopologyStep.change(command(image, queues))
+                                : TopologyStep.unchanged())
                 .whenComplete((isChanged, failure) -> {
                     if (failure == null || isStopped) {
                         gone.complete(null);

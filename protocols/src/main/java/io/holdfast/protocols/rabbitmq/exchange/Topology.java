@@ -68,12 +68,12 @@ public final class Topology implements AutoCloseable {
 
     /** Fails with NAMESPACE_NOT_FOUND, or with the advice to raise the feature level. Like each find, it refreshes the view before it fails. */
     public CompletableFuture<Namespace> findNamespace(String name) {
-        return find(image -> Lookups.namespace(image, name));
+        return find(image -> TopologyLookups.namespace(image, name));
     }
 
     /** Also finds the default exchange. */
     public CompletableFuture<Exchange> findExchange(String namespace, String name) {
-        return find(image -> Lookups.exchange(Lookups.namespace(image, namespace), name));
+        return find(image -> TopologyLookups.exchange(TopologyLookups.namespace(image, namespace), name));
     }
 
     /**
@@ -82,7 +82,7 @@ public final class Topology implements AutoCloseable {
      * @param connection the number of the connection that asks, or {@link QueueHosts#OPERATOR}
      */
     CompletableFuture<DeclaredQueue> findQueue(String namespace, String name, long connection) {
-        return find(image -> hosts.usable(Lookups.queueOrGroup(image, namespace, name), connection));
+        return find(image -> hosts.usable(TopologyLookups.queueOrGroup(image, namespace, name), connection));
     }
 
     private <T> CompletableFuture<T> find(Function<MetadataImage, T> lookup) {

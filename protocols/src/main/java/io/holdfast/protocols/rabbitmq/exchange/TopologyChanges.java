@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Takes the metadata to the state that a request wants. A plan decides the next {@link Step} from an image. The metadata group checks each
+ * Takes the metadata to the state that a request wants. A plan decides the next {@link TopologyStep} from an image. The metadata group checks each
  * command again, so this node's image is good enough to send one. Only the current metadata can tell that nothing is to do, or that the
  * request is impossible. Any thread; does not block.
  */
@@ -42,9 +42,9 @@ final class TopologyChanges {
     }
 
     /** @param plan can run several times; it throws a {@link Refusal} if the request is impossible */
-    <T> CompletableFuture<T> run(RequestContext context, Function<MetadataImage, Step<T>> plan) {
+    <T> CompletableFuture<T> run(RequestContext context, Function<MetadataImage, TopologyStep<T>> plan) {
         Run<T> run = new Run<>(context.withDeadline(context.left()), plan);
-        Step<T> step;
+        TopologyStep<T> step;
         try {
             step = plan.apply(node.state().image());
         } catch (Refusal refusal) {
@@ -52,7 +52,7 @@ final class TopologyChanges {
                     ? CompletableFuture.failedFuture(refusal)
                     : run.decide();
         }
-        return step instanceof Step.Done ? run.decide() : run.take(step);
+        return step instanceof TopologyStep.Done ? run.decide() : run.take(step);
     }
 
     /** Completes when no node routes without this committed version. Concurrent changes share the work. It never fails. */
@@ -74,9 +74,9 @@ final class TopologyChanges {
 
     private final class Run<T> {
         private final RequestContext context;
-        private final Function<MetadataImage, Step<T>> plan;
+        private final Function<MetadataImage, TopologyStep<T>> plan;
 
-        Run(RequestContext context, Function<MetadataImage, Step<T>> plan) {
+        Run(RequestContext context, Function<MetadataImage, TopologyStep<T>> plan) {
             this.context = context;
             this.plan = plan;
         }
@@ -92,17 +92,17 @@ final class TopologyChanges {
                             node.executor());
         }
 
-        CompletableFuture<T> take(Step<T> step) {
-            if (step instanceof Step.Last<T> last) {
+        CompletableFuture<T> take(TopologyStep<T> step) {
+            if (step instanceof TopologyStep.Last<T> last) {
                 return submit(
                         last.command(),
                         reply -> spread(reply.getIndex())
                                 .thenApply(ok -> last.result().apply(reply)));
             }
             // If nothing is to do, another request may have done it a moment ago.
-            return step instanceof Step.First<T> first
+            return step instanceof TopologyStep.First<T> first
                     ? submit(first.command(), reply -> decide())
-                    : spread(node.state().image().version()).thenApply(ok -> ((Step.Done<T>) step).result());
+                    : spread(node.state().image().version()).thenApply(ok -> ((TopologyStep.Done<T>) step).result());
         }
 
         private CompletableFuture<T> submit(

@@ -4,8 +4,8 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.IgnoredArguments;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.QueueSettings;
@@ -53,7 +53,7 @@ final class MessageHeaders {
     }
 
     /** @throws StompError if a header is invalid */
-    static Message toMessage(Frame send, Destination destination, long nowMs) {
+    static BrokerMessage toMessage(StompFrame send, StompDestination destination, long nowMs) {
         MessageProperties.Builder properties = new MessageProperties.Builder();
         Map<String, TypedValue> headers = new LinkedHashMap<>();
         Long ttl = timeToLive(send, nowMs);
@@ -68,11 +68,11 @@ final class MessageHeaders {
                 headers.put(checked(name, destination), TypedValues.of(value));
             }
         });
-        return new Message(destination.exchange(), destination.key(), properties.build(), headers, send.body());
+        return new BrokerMessage(destination.exchange(), destination.key(), properties.build(), headers, send.body());
     }
 
     /** From ActiveMQ's header, which has a point in time. */
-    private static @Nullable Long timeToLive(Frame send, long nowMs) {
+    private static @Nullable Long timeToLive(StompFrame send, long nowMs) {
         ByteString header = send.headers().get("expires");
         Long expires = header == null ? null : Longs.tryParse(header.toStringUtf8());
         return expires == null || expires < EXPIRES_MS_MIN
@@ -81,7 +81,7 @@ final class MessageHeaders {
     }
 
     private static void set(
-            MessageProperties.Builder properties, MessageProperty property, Frame send, ByteString value) {
+            MessageProperties.Builder properties, MessageProperty property, StompFrame send, ByteString value) {
         String name = header(property);
         if (value.size() > SHORT_BYTES_MAX) {
             throw StompError.invalidHeader(name, "it may have " + SHORT_BYTES_MAX + " bytes");
@@ -98,7 +98,7 @@ final class MessageHeaders {
         }
     }
 
-    private static String checked(String name, Destination destination) {
+    private static String checked(String name, StompDestination destination) {
         if (name.equals("message-id")) {
             throw StompError.of("Invalid header", "'message-id' is not allowed on 'SEND'. Use 'amqp-message-id'.");
         }
@@ -112,7 +112,7 @@ final class MessageHeaders {
     }
 
     /** Adds the properties and the headers. A property replaces a header with the same name. */
-    static void write(Message message, FrameWriter frame) {
+    static void write(BrokerMessage message, StompFrameWriter frame) {
         MessageProperties properties = message.properties();
         BY_HEADER.forEach((name, property) -> {
             ByteString value = properties.bytes(property);
@@ -121,7 +121,7 @@ final class MessageHeaders {
             }
             switch (property) {
                 case DELIVERY_MODE -> frame.header(name, Boolean.toString(PERSISTENT.equals(value.toStringUtf8())));
-                case REPLY_TO -> frame.header(name, Destination.ofReplyAddress(value.toStringUtf8()));
+                case REPLY_TO -> frame.header(name, StompDestination.ofReplyAddress(value.toStringUtf8()));
                 default -> frame.header(name, value);
             }
         });

@@ -11,19 +11,19 @@ import java.util.concurrent.ConcurrentHashMap;
 final class NamedQueues {
     private static final int REMEMBERED_MAX = 1_024;
 
-    private final Peer peer;
+    private final StompContext peer;
     private final Set<String> declared = ConcurrentHashMap.newKeySet();
 
-    NamedQueues(Peer peer) {
+    NamedQueues(StompContext peer) {
         this.peer = peer;
     }
 
-    boolean isDeclared(Destination destination) {
+    boolean isDeclared(StompDestination destination) {
         return declared.contains(destination.key());
     }
 
     /** A frame without settings takes an existing queue as it is. */
-    CompletableFuture<Void> declare(Frame frame, Destination destination) {
+    CompletableFuture<Void> declare(StompFrame frame, StompDestination destination) {
         QueueDeclaration declaration = QueueHeaders.ofQueue(frame, destination);
         if (declared.size() >= REMEMBERED_MAX) {
             declared.clear();

@@ -6,8 +6,8 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import io.holdfast.node.message.TypedValues;
-import io.holdfast.protocols.rabbitmq.channel.Declarations;
-import io.holdfast.protocols.rabbitmq.stomp.Destination.Kind;
+import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations;
+import io.holdfast.protocols.rabbitmq.stomp.StompDestination.Kind;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.TypedValue;
 import java.util.Base64;
@@ -45,7 +45,7 @@ final class QueueHeaders {
     private QueueHeaders() {}
 
     /** For {@code /queue/}. */
-    static QueueDeclaration ofQueue(Frame frame, Destination destination) {
+    static QueueDeclaration ofQueue(StompFrame frame, StompDestination destination) {
         boolean isDurable = frame.flag("durable", true);
         return withArguments(frame)
                 .setName(destination.key())
@@ -64,7 +64,7 @@ final class QueueHeaders {
     }
 
     /** For a subscription to {@code /topic/} or {@code /exchange/}. */
-    static QueueDeclaration ofSubscription(Frame frame, Destination destination, @Nullable String clientId) {
+    static QueueDeclaration ofSubscription(StompFrame frame, StompDestination destination, @Nullable String clientId) {
         QueueDeclaration.Builder queue = withArguments(frame);
         String ofActiveMq = activeMqName(frame, clientId);
         if (ofActiveMq != null) {
@@ -87,12 +87,12 @@ final class QueueHeaders {
                 .build();
     }
 
-    static boolean isDurable(Frame frame) {
+    static boolean isDurable(StompFrame frame) {
         return frame.flag("durable", false) || frame.flag("persistent", false);
     }
 
     /** The queue of a durable subscription in ActiveMQ's style; null if the frame names none. */
-    static @Nullable String activeMqName(Frame frame, @Nullable String clientId) {
+    static @Nullable String activeMqName(StompFrame frame, @Nullable String clientId) {
         String name = frame.text("activemq.subscriptionName");
         if (name == null) {
             return null;
@@ -100,7 +100,7 @@ final class QueueHeaders {
         if (clientId == null) {
             throw StompError.of("Missing Header", "A durable subscription needs the header 'client-id' in CONNECT");
         }
-        return Declarations.SUBSCRIPTION_PREFIX + ":" + clientId + ":" + name;
+        return BrokerDeclarations.SUBSCRIPTION_PREFIX + ":" + clientId + ":" + name;
     }
 
     /** The name that RabbitMQ gives, so that a subscriber finds the queue that was taken over from its definitions. */
@@ -117,11 +117,11 @@ final class QueueHeaders {
             }
         }
         byte[] digest = Hashing.md5().hashBytes(term.toByteArray()).asBytes();
-        return Declarations.SUBSCRIPTION_PREFIX + "-"
+        return BrokerDeclarations.SUBSCRIPTION_PREFIX + "-"
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
     }
 
-    private static QueueDeclaration.Builder withArguments(Frame frame) {
+    private static QueueDeclaration.Builder withArguments(StompFrame frame) {
         QueueDeclaration.Builder queue = QueueDeclaration.newBuilder();
         for (String name : frame.headers().keySet()) {
             TypedValue value = argument(frame, name);
@@ -132,7 +132,7 @@ final class QueueHeaders {
         return queue;
     }
 
-    private static @Nullable TypedValue argument(Frame frame, String name) {
+    private static @Nullable TypedValue argument(StompFrame frame, String name) {
         if (TEXTS.contains(name)) {
             return TypedValues.of(Objects.requireNonNull(frame.text(name)).strip());
         }

@@ -28,8 +28,8 @@ final class StompConnection implements CommandConnection.Protocol {
     private final StompGateway.Shared shared;
     private final BooleanSupplier isDraining;
     private final ContentMemory.Share memory;
-    private final FrameParser parser;
-    private final Answers answers;
+    private final StompParser parser;
+    private final StompReplyQueue answers;
 
     /** Null until the client has connected. */
     private @Nullable StompSession session;
@@ -47,8 +47,9 @@ final class StompConnection implements CommandConnection.Protocol {
         this.shared = shared;
         this.isDraining = isDraining;
         this.memory = shared.memory().newShare(connection.socket()::owner);
-        this.parser = new FrameParser(this::keepPiece);
-        this.answers = new Answers(connection, shared.metrics().errors(), this::stopDeliveries, this::closeBroker);
+        this.parser = new StompParser(this::keepPiece);
+        this.answers =
+                new StompReplyQueue(connection, shared.metrics().errors(), this::stopDeliveries, this::closeBroker);
     }
 
     private void keepPiece(ByteBuf piece) {
@@ -87,7 +88,7 @@ final class StompConnection implements CommandConnection.Protocol {
             return 0;
         }
         try {
-            Frame frame = parser.read(arrived);
+            StompFrame frame = parser.read(arrived);
             countHead();
             if (frame == null) {
                 return parser.awaitedBytes();
@@ -97,8 +98,8 @@ final class StompConnection implements CommandConnection.Protocol {
             if (pieces == null) {
                 handle(frame);
             } else {
-                pieces.finish(whole ->
-                        handle(new Frame(frame.command(), frame.headers(), UnsafeByteOperations.unsafeWrap(whole))));
+                pieces.finish(whole -> handle(
+                        new StompFrame(frame.command(), frame.headers(), UnsafeByteOperations.unsafeWrap(whole))));
             }
         } catch (StompError | Refusal e) {
             fail(StompError.of(e));
@@ -116,7 +117,7 @@ final class StompConnection implements CommandConnection.Protocol {
         reservedBytes = bytes;
     }
 
-    private void handle(Frame frame) {
+    private void handle(StompFrame frame) {
         if (answers.isEnding()) {
             return;
         }
@@ -131,14 +132,14 @@ final class StompConnection implements CommandConnection.Protocol {
         }
     }
 
-    private void connect(Frame frame) {
+    private void connect(StompFrame frame) {
         if (!frame.command().equals("CONNECT") && !frame.command().equals("STOMP")) {
             throw StompError.fatal("Illegal command", "You must log in using CONNECT first");
         }
         if (isDraining.getAsBoolean()) {
             throw stopping();
         }
-        Login login = Login.of(frame);
+        ConnectFrame login = ConnectFrame.of(frame);
         connection.logIn(login.authorization(), refusal -> {
             if (refusal != null) {
                 fail(BAD_CONNECT, "Access refused: " + refusal.message());
@@ -159,11 +160,11 @@ final class StompConnection implements CommandConnection.Protocol {
         });
     }
 
-    private CompletableFuture<BrokerSession> open(Login login) {
+    private CompletableFuture<BrokerSession> open(ConnectFrame login) {
         CompletableFuture<BrokerSession> opened = open(login.host())
                 .exceptionallyCompose(failure -> login.mayNameMachine()
                                 && Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND
-                        ? open(Login.DEFAULT_NAMESPACE)
+                        ? open(ConnectFrame.DEFAULT_NAMESPACE)
                         : CompletableFuture.failedFuture(failure));
         opened.thenAccept(known -> connection.socket().closed().thenRun(known::close));
         return opened;
@@ -177,17 +178,17 @@ final class StompConnection implements CommandConnection.Protocol {
                         why -> connection.execute(() -> answers.fail(StompError.of(why))));
     }
 
-    private void start(Login login, BrokerSession opened) {
+    private void start(ConnectFrame login, BrokerSession opened) {
         if (answers.isEnding()) {
             return;
         }
         String id = "session-" + UUID.randomUUID();
-        Peer peer = new Peer(
+        StompContext peer = new StompContext(
                 connection,
                 answers,
                 opened.declarations(),
                 opened.newChannel(connection.consumers()),
-                new Unsettled(id),
+                new UnackedMessages(id),
                 shared.metrics());
         broker = opened;
         session = new StompSession(peer, opened, memory, login.clientId());
@@ -195,7 +196,7 @@ final class StompConnection implements CommandConnection.Protocol {
         answers.use(login.version());
         connection
                 .output()
-                .answer(new FrameWriter("CONNECTED", StompVersion.V1_0) // never escaped
+                .answer(new StompFrameWriter("CONNECTED", StompVersion.V1_0) // never escaped
                         .header("server", "Holdfast")
                         .header("session", id)
                         .header("heart-beat", login.heartBeats().header())

@@ -72,8 +72,8 @@ final class StompError extends RuntimeException {
     }
 
     /** The frame without its end, so that the caller can add headers. */
-    FrameWriter head(StompVersion version) {
-        return new FrameWriter("ERROR", version)
+    StompFrameWriter head(StompVersion version) {
+        return new StompFrameWriter("ERROR", version)
                 .header("message", title)
                 .header("content-type", "text/plain")
                 .header("version", StompVersion.ALL);
@@ -85,7 +85,7 @@ final class StompError extends RuntimeException {
 
     /** @param receipt that the failed frame has asked for */
     byte[] frame(StompVersion version, @Nullable ByteString receipt) {
-        FrameWriter frame = head(version);
+        StompFrameWriter frame = head(version);
         if (receipt != null) {
             frame.header("receipt-id", receipt);
         }

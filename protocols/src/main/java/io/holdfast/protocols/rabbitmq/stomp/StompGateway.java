@@ -7,14 +7,14 @@ import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
-import io.holdfast.node.gateway.WebSocketUse;
+import io.holdfast.node.gateway.WebSocketBinding;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
 import java.util.List;
 
 /** Serves clients that speak STOMP, on its own port and over WebSocket. */
 public final class StompGateway implements CommandGateway {
-    private static final WebSocketUse WEB_SOCKET =
-            new WebSocketUse(List.of("v12.stomp", "v11.stomp", "v10.stomp", "stomp"), true);
+    private static final WebSocketBinding WEB_SOCKET =
+            new WebSocketBinding(List.of("v12.stomp", "v11.stomp", "v10.stomp", "stomp"), true);
 
     private final Shared shared;
     private final OpenConnections<StompConnection> connections;
@@ -45,7 +45,7 @@ public final class StompGateway implements CommandGateway {
     }
 
     @Override
-    public WebSocketUse webSocket() {
+    public WebSocketBinding webSocket() {
         return WEB_SOCKET;
     }
 

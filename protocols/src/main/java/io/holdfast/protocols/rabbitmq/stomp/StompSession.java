@@ -5,7 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
-import io.holdfast.protocols.rabbitmq.stomp.Transactions.Transaction;
+import io.holdfast.protocols.rabbitmq.stomp.StompTransactions.Transaction;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
  * reads nothing. It does not wait for messages to be stored. On the event loop.
  */
 final class StompSession {
-    private final Peer peer;
+    private final StompContext peer;
     private final BrokerSession broker;
-    private final Answers answers;
-    private final Subscriptions subscriptions;
-    private final Sends sends;
-    private final Transactions transactions;
+    private final StompReplyQueue answers;
+    private final StompSubscriptions subscriptions;
+    private final SendHandler sends;
+    private final StompTransactions transactions;
 
     /** @param clientId of CONNECT */
-    StompSession(Peer peer, BrokerSession broker, ContentMemory.Share memory, @Nullable String clientId) {
+    StompSession(StompContext peer, BrokerSession broker, ContentMemory.Share memory, @Nullable String clientId) {
         NamedQueues queues = new NamedQueues(peer);
         this.peer = peer;
         this.broker = broker;
         this.answers = peer.answers();
-        this.subscriptions = new Subscriptions(peer, queues, clientId);
-        this.sends = new Sends(peer, queues, subscriptions);
-        this.transactions = new Transactions(peer, memory, sends::check);
+        this.subscriptions = new StompSubscriptions(peer, queues, clientId);
+        this.sends = new SendHandler(peer, queues, subscriptions);
+        this.transactions = new StompTransactions(peer, memory, sends::check);
     }
 
-    void handle(Frame frame) {
+    void handle(StompFrame frame) {
         ByteString receipt = frame.headers().get("receipt");
         if (frame.command().equals("DISCONNECT")) {
             // When the client has the receipt, its ACKs have taken effect, and others can get its messages and the
@@ -49,7 +49,7 @@ final class StompSession {
         answers.add(outcome, receipt);
     }
 
-    private CompletableFuture<?> run(Frame frame) {
+    private CompletableFuture<?> run(StompFrame frame) {
         return switch (frame.command()) {
             case "SEND" -> sends.send(frame, transactions.join(frame));
             case "ACK", "NACK" -> settle(frame, transactions.join(frame));
@@ -58,28 +58,28 @@ final class StompSession {
             case "COMMIT" -> answers.pauseFor(transactions.commit(frame));
             case "BEGIN" -> {
                 transactions.begin(frame);
-                yield Answers.DONE;
+                yield StompReplyQueue.DONE;
             }
             case "ABORT" -> {
                 transactions.abort(frame);
-                yield Answers.DONE;
+                yield StompReplyQueue.DONE;
             }
             case "CONNECT", "STOMP" -> throw StompError.fatal("Illegal command", "The client has connected already");
             default -> throw StompError.of("Bad command", "Could not interpret command \"" + frame.command() + "\"");
         };
     }
 
-    private CompletableFuture<?> settle(Frame frame, @Nullable Transaction transaction) {
+    private CompletableFuture<?> settle(StompFrame frame, @Nullable Transaction transaction) {
         long number = peer.unsettled().numberIn(frame, answers.version());
         Verdict verdict = frame.command().equals("ACK")
                 ? Verdict.ACCEPT
                 : frame.flag("requeue", true) ? Verdict.REQUEUE : Verdict.REJECT;
         if (transaction != null) {
             transaction.settle(number, verdict);
-            return Answers.DONE;
+            return StompReplyQueue.DONE;
         }
         peer.unsettled().take(number).forEach(held -> held.settle(verdict));
-        return frame.has("receipt") ? peer.channel().synced() : Answers.DONE;
+        return frame.has("receipt") ? peer.channel().synced() : StompReplyQueue.DONE;
     }
 
     /** Delivers no further messages. */

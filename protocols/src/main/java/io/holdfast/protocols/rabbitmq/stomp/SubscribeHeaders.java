@@ -1,6 +1,6 @@
 package io.holdfast.protocols.rabbitmq.stomp;
 
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.IgnoredArguments;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id null if the client has given none, as version 1.0 allows
  */
-record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mode, ConsumerTerms terms) {
+record SubscribeHeaders(@Nullable String id, StompDestination destination, AckMode mode, ConsumerOptions terms) {
     /** ActiveMQ obeys them, and RabbitMQ does not. */
     private static final List<String> IGNORED =
             List.of("selector", "browser", "activemq.noLocal", "activemq.retroactive", "activemq.exclusive");
@@ -27,18 +27,18 @@ record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mo
     }
 
     /** @throws StompError if a header is invalid */
-    static SubscribeHeaders of(Frame frame) {
-        Destination destination = Destination.of(frame);
-        for (String name : ConsumerTerms.OF_STREAMS) {
+    static SubscribeHeaders of(StompFrame frame) {
+        StompDestination destination = StompDestination.of(frame);
+        for (String name : ConsumerOptions.OF_STREAMS) {
             if (isSet(frame, name)) {
-                throw StompError.invalidHeader(name, ConsumerTerms.INSTEAD_OF_STREAMS);
+                throw StompError.invalidHeader(name, ConsumerOptions.INSTEAD_OF_STREAMS);
             }
         }
         IGNORED.stream()
                 .filter(name -> isSet(frame, name))
                 .forEach(name -> IgnoredArguments.log(name, "a subscription to", destination.text()));
         String id = frame.text("id");
-        if (id != null && id.startsWith(Destination.Kind.TEMP_QUEUE.prefix)) {
+        if (id != null && id.startsWith(StompDestination.Kind.TEMP_QUEUE.prefix)) {
             throw StompError.of("Invalid id", "SUBSCRIBE 'id' may not start with /temp-queue/");
         }
         if (id != null && id.length() > ID_CHARACTERS_MAX) {
@@ -50,18 +50,18 @@ record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mo
                 mode == AckMode.AUTO ? List.of() : List.of(new Credit(prefetch == 0 ? Credit.UNLIMITED : prefetch));
         int priority = number(frame, "x-priority", "activemq.priority", Integer.MIN_VALUE);
         String name = id == null ? destination.text() : id;
-        return new SubscribeHeaders(id, destination, mode, new ConsumerTerms(name, false, priority, credits));
+        return new SubscribeHeaders(id, destination, mode, new ConsumerOptions(name, false, priority, credits));
     }
 
-    private static boolean isSet(Frame frame, String name) {
+    private static boolean isSet(StompFrame frame, String name) {
         String value = frame.text(name);
         return value != null && !value.isBlank() && !value.equalsIgnoreCase("false");
     }
 
     /** For the subscription that the header {@code reply-to} makes. */
-    static SubscribeHeaders ofReplies(Destination destination) {
+    static SubscribeHeaders ofReplies(StompDestination destination) {
         String id = destination.text();
-        return new SubscribeHeaders(id, destination, AckMode.AUTO, new ConsumerTerms(id, false, 0, List.of()));
+        return new SubscribeHeaders(id, destination, AckMode.AUTO, new ConsumerOptions(id, false, 0, List.of()));
     }
 
     private static AckMode mode(String header) {
@@ -74,7 +74,7 @@ record SubscribeHeaders(@Nullable String id, Destination destination, AckMode mo
     }
 
     /** 0 if both headers are absent. */
-    private static int number(Frame frame, String ofRabbitMq, String ofActiveMq, int min) {
+    private static int number(StompFrame frame, String ofRabbitMq, String ofActiveMq, int min) {
         Long number = frame.number(frame.has(ofRabbitMq) ? ofRabbitMq : ofActiveMq, min, Integer.MAX_VALUE);
         return number == null ? 0 : number.intValue();
     }

@@ -3,8 +3,8 @@ package io.holdfast.protocols.rabbitmq.temporary;
 import com.google.protobuf.ByteString;
 import io.holdfast.internal.v1.TemporaryMessage;
 import io.holdfast.internal.v1.TemporaryVerdict;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 
@@ -14,7 +14,7 @@ final class LinkMessages {
 
     private LinkMessages() {}
 
-    static TemporaryMessage write(Message message) {
+    static TemporaryMessage write(BrokerMessage message) {
         TemporaryMessage.Builder sent = TemporaryMessage.newBuilder()
                 .setExchange(message.exchange())
                 .setRoutingKey(message.routingKey())
@@ -29,10 +29,10 @@ final class LinkMessages {
         return sent.build();
     }
 
-    static Message read(TemporaryMessage sent) {
+    static BrokerMessage read(TemporaryMessage sent) {
         MessageProperties.Builder properties = new MessageProperties.Builder();
         sent.getPropertiesMap().forEach((position, value) -> properties.set(PROPERTIES[position], value));
-        return new Message(
+        return new BrokerMessage(
                 sent.getExchange(), sent.getRoutingKey(), properties.build(), sent.getHeadersMap(), sent.getBody());
     }
 

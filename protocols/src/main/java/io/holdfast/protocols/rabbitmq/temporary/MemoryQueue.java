@@ -2,10 +2,10 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.QueueSettings;
-import io.holdfast.protocols.rabbitmq.exchange.Lookups;
+import io.holdfast.protocols.rabbitmq.exchange.TopologyLookups;
 import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.QueueDeclaration;
 import java.time.Duration;
@@ -40,8 +40,8 @@ final class MemoryQueue implements QueueAccess {
     private final @Nullable Duration expires;
     private final QueueClock clock;
     private final QueueMemory.Share memory;
-    private final DeadLetters deadLetters;
-    private final Alarm alarm;
+    private final PendingDeadLetters deadLetters;
+    private final QueueTimer alarm;
     private final Runnable whenAbandoned;
     private final CompletableFuture<Void> undeclared = new CompletableFuture<>();
 
@@ -55,21 +55,21 @@ final class MemoryQueue implements QueueAccess {
     /** Publishers whose messages are stored wait for it. */
     private @Nullable CompletableFuture<Boolean> drained;
 
-    private long drainedBy = Entry.NEVER;
+    private long drainedBy = QueuedMessage.NEVER;
 
     /** @param whenAbandoned runs once if the queue ends by itself: it has lost its last consumer, was not used, or is closed as empty */
-    MemoryQueue(QueueDeclaration declaration, String user, QueueSurroundings node, Runnable whenAbandoned) {
+    MemoryQueue(QueueDeclaration declaration, String user, QueueContext node, Runnable whenAbandoned) {
         QueueSettings settings = QueueSettings.of(declaration);
         this.declaration = declaration;
         this.whenAbandoned = whenAbandoned;
         expires = settings.expires();
         clock = node.clock();
         memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
-        deadLetters = new DeadLetters(declaration, settings, memory, node);
+        deadLetters = new PendingDeadLetters(declaration, settings, memory, node);
         contents = new QueueContents(settings, memory, deadLetters);
         takers = new Turns<>(declaration.getName(), settings.isSingleActiveConsumer());
         usedAt = clock.now();
-        alarm = new Alarm(clock, this::advance);
+        alarm = new QueueTimer(clock, this::advance);
     }
 
     /** Does what is due, and sets the timer. The owner calls it once at the start. */
@@ -78,7 +78,7 @@ final class MemoryQueue implements QueueAccess {
     }
 
     @Override
-    public CompletableFuture<Boolean> add(Message message, Duration delay) {
+    public CompletableFuture<Boolean> add(BrokerMessage message, Duration delay) {
         return step(now -> {
             if (!contents.add(message, delay, now)) {
                 return FULL;
@@ -99,8 +99,8 @@ final class MemoryQueue implements QueueAccess {
     }
 
     @Override
-    public CompletableFuture<Subscription> subscribe(
-            boolean isExclusive, int priority, int room, Subscription.Sink sink) {
+    public CompletableFuture<QueueSubscription> subscribe(
+            boolean isExclusive, int priority, int room, QueueSubscription.Sink sink) {
         return step(now -> {
             Taker taker = new Taker(sink, room);
             takers.add(taker, isExclusive, priority);
@@ -174,7 +174,7 @@ final class MemoryQueue implements QueueAccess {
     }
 
     private Refusal notFound() {
-        return Lookups.noQueue(declaration.getNamespace(), declaration.getName());
+        return TopologyLookups.noQueue(declaration.getNamespace(), declaration.getName());
     }
 
     private void change(LongConsumer action) {
@@ -230,7 +230,7 @@ final class MemoryQueue implements QueueAccess {
     }
 
     private long unusedDeadline() {
-        return expires == null || takers.size() > 0 ? Entry.NEVER : usedAt + expires.toNanos();
+        return expires == null || takers.size() > 0 ? QueuedMessage.NEVER : usedAt + expires.toNanos();
     }
 
     private void finishStep(long now) {
@@ -245,7 +245,7 @@ final class MemoryQueue implements QueueAccess {
         Taker woken = null;
         while (contents.ready() > 0) {
             Taker taker = takers.next();
-            Entry entry = taker == null ? null : contents.hold();
+            QueuedMessage entry = taker == null ? null : contents.hold();
             if (taker == null || entry == null) {
                 break;
             }
@@ -264,11 +264,11 @@ final class MemoryQueue implements QueueAccess {
             afterStep.add(() -> waiting.complete(true));
         }
         drained = null;
-        drainedBy = Entry.NEVER;
+        drainedBy = QueuedMessage.NEVER;
     }
 
     /** A consumer, as the queue knows it. */
-    private final class Taker implements Subscription {
+    private final class Taker implements QueueSubscription {
         private final Sink sink;
         private final Deque<Loan> untaken = new ArrayDeque<>();
         private long untakenBytes;
@@ -346,11 +346,11 @@ final class MemoryQueue implements QueueAccess {
 
     /** One delivery of a message. */
     private final class Loan implements OfferedMessage {
-        private final Entry entry;
+        private final QueuedMessage entry;
         private final int deliveryCount;
         private boolean hasEnded;
 
-        Loan(Entry entry) {
+        Loan(QueuedMessage entry) {
             this.entry = entry;
             deliveryCount = entry.deliveries;
         }
@@ -363,7 +363,7 @@ final class MemoryQueue implements QueueAccess {
         }
 
         @Override
-        public Message message() {
+        public BrokerMessage message() {
             return entry.message;
         }
 

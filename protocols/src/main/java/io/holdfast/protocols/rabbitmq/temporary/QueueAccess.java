@@ -1,7 +1,7 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.v1.QueueCounts;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,10 +13,11 @@ import java.util.concurrent.CompletableFuture;
  */
 interface QueueAccess {
     /** False if the queue has reached a limit of its declaration. Fails with OVERLOADED if no memory is left. */
-    CompletableFuture<Boolean> add(Message message, Duration delay);
+    CompletableFuture<Boolean> add(BrokerMessage message, Duration delay);
 
     /** @param room how many messages the sink can take at first */
-    CompletableFuture<Subscription> subscribe(boolean isExclusive, int priority, int room, Subscription.Sink sink);
+    CompletableFuture<QueueSubscription> subscribe(
+            boolean isExclusive, int priority, int room, QueueSubscription.Sink sink);
 
     CompletableFuture<Optional<HeldMessage>> get();
 

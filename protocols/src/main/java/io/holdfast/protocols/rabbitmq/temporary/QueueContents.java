@@ -2,9 +2,9 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import com.google.common.primitives.Ints;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.message.QueueSettings;
@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 final class QueueContents {
     private final QueueSettings settings;
     private final QueueMemory.Share memory;
-    private final DeadLetters deadLetters;
+    private final PendingDeadLetters deadLetters;
     private final ReadyMessages ready = new ReadyMessages();
-    private final NavigableSet<Entry> delayed = new TreeSet<>(ReadyMessages.BY_DEADLINE);
-    private final Set<Entry> heldLarge = new HashSet<>();
+    private final NavigableSet<QueuedMessage> delayed = new TreeSet<>(ReadyMessages.BY_DEADLINE);
+    private final Set<QueuedMessage> heldLarge = new HashSet<>();
     private long numbered;
     private long held;
     private long heldSmallBytes;
 
-    QueueContents(QueueSettings settings, QueueMemory.Share memory, DeadLetters deadLetters) {
+    QueueContents(QueueSettings settings, QueueMemory.Share memory, PendingDeadLetters deadLetters) {
         this.settings = settings;
         this.memory = memory;
         this.deadLetters = deadLetters;
@@ -44,9 +44,9 @@ final class QueueContents {
      *
      * @throws Refusal OVERLOADED if no memory is left
      */
-    boolean add(Message message, Duration delay, long now) {
+    boolean add(BrokerMessage message, Duration delay, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
-        Entry entry = new Entry(message, priority(message), memory.mayShare());
+        QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare());
         if (!memory.take(entry)) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OVERLOADED, "consume messages: the temporary queue has no memory left");
@@ -60,21 +60,21 @@ final class QueueContents {
         return true;
     }
 
-    private long expiry(Message message, long now) {
+    private long expiry(BrokerMessage message, long now) {
         Long own = MessageRecords.expirationMs(message);
         Duration ofQueue = settings.messageTtl();
         return Math.min(
-                own == null ? Entry.NEVER : now + TimeUnit.MILLISECONDS.toNanos(own),
-                ofQueue == null ? Entry.NEVER : now + ofQueue.toNanos());
+                own == null ? QueuedMessage.NEVER : now + TimeUnit.MILLISECONDS.toNanos(own),
+                ofQueue == null ? QueuedMessage.NEVER : now + ofQueue.toNanos());
     }
 
-    private int priority(Message message) {
+    private int priority(BrokerMessage message) {
         String text = settings.priorityMax() == 0 ? null : message.properties().text(MessageProperty.PRIORITY);
         Integer priority = text == null ? null : Ints.tryParse(text);
         return priority == null ? 0 : Ints.constrainToRange(priority, 0, settings.priorityMax());
     }
 
-    private boolean admit(Entry entry, long expiry, long now) {
+    private boolean admit(QueuedMessage entry, long expiry, long now) {
         if (settings.overflow() != Overflow.DROP_HEAD && exceedsLimits(1, entry.bodyBytes())) {
             if (settings.overflow() == Overflow.REJECT_PUBLISH_DLX) {
                 deadLetters.add(entry, Cause.MAXLEN);
@@ -102,7 +102,7 @@ final class QueueContents {
         if (delayed.isEmpty() || delayed.first().deadline > now) {
             return false;
         }
-        Entry entry = delayed.first();
+        QueuedMessage entry = delayed.first();
         delayed.remove(entry);
         admit(entry, expiry(entry.message, now), now);
         return true;
@@ -110,7 +110,7 @@ final class QueueContents {
 
     /** Removes what has expired or exceeds a limit. Consumers get their turn first, so that limits of 0 let messages through to them. */
     void trim(long now) {
-        for (Entry entry = ready.takeExpired(now); entry != null; entry = ready.takeExpired(now)) {
+        for (QueuedMessage entry = ready.takeExpired(now); entry != null; entry = ready.takeExpired(now)) {
             deadLetters.add(entry, Cause.EXPIRED);
         }
         while (settings.overflow() == Overflow.DROP_HEAD && exceedsLimits(0, 0)) {
@@ -120,16 +120,16 @@ final class QueueContents {
 
     /** When {@link #admitDue} or {@link #trim} has work again. */
     long nextDeadline() {
-        return Math.min(ready.nextExpiry(), delayed.isEmpty() ? Entry.NEVER : delayed.first().deadline);
+        return Math.min(ready.nextExpiry(), delayed.isEmpty() ? QueuedMessage.NEVER : delayed.first().deadline);
     }
 
     /** The next ready message, which is then held; null if there is none. */
     @Nullable
-    Entry hold() {
+    QueuedMessage hold() {
         if (ready.isEmpty()) {
             return null;
         }
-        Entry entry = ready.takeNext();
+        QueuedMessage entry = ready.takeNext();
         entry.deliveries++;
         held++;
         if (entry.isLarge()) {
@@ -140,7 +140,7 @@ final class QueueContents {
         return entry;
     }
 
-    void settle(Entry entry, Verdict verdict, long now) {
+    void settle(QueuedMessage entry, Verdict verdict, long now) {
         endHold(entry);
         Long deliveryLimit = settings.deliveryLimit();
         if (verdict == Verdict.ACCEPT) {
@@ -157,7 +157,7 @@ final class QueueContents {
     }
 
     /** For a held message that no client has seen. One that cannot wait is still owed to the other consumers, before {@link #trim}. */
-    void takeBack(Entry entry, long now) {
+    void takeBack(QueuedMessage entry, long now) {
         entry.deliveries--;
         if (entry.cannotWait) {
             endHold(entry);
@@ -167,7 +167,7 @@ final class QueueContents {
         }
     }
 
-    private void endHold(Entry entry) {
+    private void endHold(QueuedMessage entry) {
         held--;
         if (entry.isLarge()) {
             heldLarge.remove(entry);

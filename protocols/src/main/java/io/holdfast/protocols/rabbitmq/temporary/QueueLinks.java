@@ -26,20 +26,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase implements AutoCloseable {
     private final IntFunction<ManagedChannel> channels;
-    private final OwnQueues queues;
+    private final LocalTemporaryQueues queues;
     private final QueueRows rows;
     private final MemoryShare memory;
     private final Executor executor;
     /** A link that has ended stays until the next tick. So a dead node costs one connection per second, not one per message. */
-    private final Map<Integer, GuestLink> guests = new ConcurrentHashMap<>();
+    private final Map<Integer, RemoteQueueClient> guests = new ConcurrentHashMap<>();
 
-    private final Set<HostLink> hosts = ConcurrentHashMap.newKeySet();
+    private final Set<RemoteQueueServer> hosts = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     /** @param channels opens a new channel to a node */
     QueueLinks(
             IntFunction<ManagedChannel> channels,
-            OwnQueues queues,
+            LocalTemporaryQueues queues,
             QueueRows rows,
             MemoryShare memory,
             Executor executor,
@@ -51,12 +51,14 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
         this.executor = executor;
         metrics.gauge(
                 "link.entries",
-                () -> guests.values().stream().mapToLong(GuestLink::size).sum()
-                        + hosts.stream().mapToLong(HostLink::size).sum());
+                () -> guests.values().stream()
+                                .mapToLong(RemoteQueueClient::size)
+                                .sum()
+                        + hosts.stream().mapToLong(RemoteQueueServer::size).sum());
     }
 
-    GuestLink to(int node) {
-        GuestLink link = guests.get(node);
+    RemoteQueueClient to(int node) {
+        RemoteQueueClient link = guests.get(node);
         if (link == null) {
             link = guests.computeIfAbsent(node, any -> new Dialled(node).link);
         }
@@ -68,13 +70,13 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
 
     @Nullable
     CompletableFuture<Void> pause(int node) {
-        GuestLink link = guests.get(node);
+        RemoteQueueClient link = guests.get(node);
         return link == null ? null : link.pause();
     }
 
     CompletableFuture<Void> synced() {
         return CompletableFuture.allOf(
-                guests.values().stream().map(GuestLink::synced).toArray(CompletableFuture[]::new));
+                guests.values().stream().map(RemoteQueueClient::synced).toArray(CompletableFuture[]::new));
     }
 
     boolean hasLinks() {
@@ -104,13 +106,13 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
     /** The stream to another node. The first batch opens it, on a thread of the executor. */
     private final class Dialled extends ClientCall.Listener<UseResponse> implements Wire<UseRequest> {
         private final int node;
-        private final GuestLink link;
+        private final RemoteQueueClient link;
         private @Nullable ManagedChannel channel;
         private @Nullable ClientCall<UseRequest, UseResponse> call;
 
         Dialled(int node) {
             this.node = node;
-            link = new GuestLink(node, this, rows::index, rows::linksShareMessages, memory, executor);
+            link = new RemoteQueueClient(node, this, rows::index, rows::linksShareMessages, memory, executor);
         }
 
         @Override
@@ -145,11 +147,11 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
     /** The stream from another node. */
     private final class Accepted implements StreamObserver<UseRequest>, Wire<UseResponse> {
         private final ServerCallStreamObserver<UseResponse> responses;
-        private final HostLink link;
+        private final RemoteQueueServer link;
 
         Accepted(ServerCallStreamObserver<UseResponse> responses) {
             this.responses = responses;
-            link = new HostLink(this, queues, rows, executor);
+            link = new RemoteQueueServer(this, queues, rows, executor);
             responses.setOnCancelHandler(link::end); // without a handler, a write after the cancellation throws
             hosts.add(link);
             if (isClosed) {

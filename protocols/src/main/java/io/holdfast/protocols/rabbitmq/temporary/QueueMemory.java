@@ -62,8 +62,8 @@ final class QueueMemory {
         private final AtomicLong bytes = new AtomicLong();
         private final ReferenceCounts contents = new ReferenceCounts();
 
-        void take(Entry entry) {
-            long own = entry.isLarge() ? Entry.MESSAGE_BYTES : entry.bytes;
+        void take(QueuedMessage entry) {
+            long own = entry.isLarge() ? QueuedMessage.MESSAGE_BYTES : entry.bytes;
             bytes.addAndGet(own);
             node.take(own);
             if (entry.isLarge()) {
@@ -72,8 +72,8 @@ final class QueueMemory {
             }
         }
 
-        void release(Entry entry) {
-            release(entry.isLarge() ? Entry.MESSAGE_BYTES : entry.bytes);
+        void release(QueuedMessage entry) {
+            release(entry.isLarge() ? QueuedMessage.MESSAGE_BYTES : entry.bytes);
             if (entry.isLarge()) {
                 bytes.addAndGet(contents.remove(entry.content) ? -entry.contentBytes() : 0);
                 node.release(entry.content, entry.contentBytes());
@@ -102,7 +102,7 @@ final class QueueMemory {
         }
 
         /** One thread at a time. Counts and reports a refusal. */
-        boolean take(Entry entry) {
+        boolean take(QueuedMessage entry) {
             if (queueBytes.get() + entry.bytes > limits.queueBytesMax()) {
                 refused(Setting.TEMPORARY_QUEUE_MEMORY);
                 return false;
@@ -117,12 +117,12 @@ final class QueueMemory {
             return true;
         }
 
-        private boolean fitsNode(Entry entry) {
+        private boolean fitsNode(QueuedMessage entry) {
             long used = node.used();
             if (used == 0) {
                 return entry.bytes <= limits.nodeBytesMax();
             }
-            long added = entry.isLarge() && node.holders(entry.content) > 0 ? Entry.MESSAGE_BYTES : entry.bytes;
+            long added = entry.isLarge() && node.holders(entry.content) > 0 ? QueuedMessage.MESSAGE_BYTES : entry.bytes;
             long capacity = node.capacity();
             long reserve = capacity / RESERVE_DIVISOR;
             long before = queueBytes.get();
@@ -144,7 +144,7 @@ final class QueueMemory {
             }
         }
 
-        void giveBack(Entry entry) {
+        void giveBack(QueuedMessage entry) {
             queueBytes.addAndGet(-entry.bytes);
             tenant.release(entry);
         }
@@ -156,7 +156,7 @@ final class QueueMemory {
         }
 
         /** The entry counts for the node until then, even if it leaves the queue. */
-        void keepUntil(Entry entry, CompletableFuture<Void> end) {
+        void keepUntil(QueuedMessage entry, CompletableFuture<Void> end) {
             tenant.take(entry);
             end.thenRun(() -> tenant.release(entry));
         }

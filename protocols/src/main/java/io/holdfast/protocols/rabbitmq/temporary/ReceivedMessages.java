@@ -2,26 +2,26 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import io.holdfast.internal.v1.SharedMessage;
 import io.holdfast.internal.v1.TemporaryMessage;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The {@link SentMessages} of the other end of a link. Any thread. */
 final class ReceivedMessages {
-    private final Map<Long, Message> byNumber = new ConcurrentHashMap<>();
+    private final Map<Long, BrokerMessage> byNumber = new ConcurrentHashMap<>();
 
     /** Keeps or forgets a message. Returns the change of the memory. */
     long apply(SharedMessage shared) {
         if (!shared.hasMessage()) {
-            return -Entry.bytesOf(Objects.requireNonNull(byNumber.remove(shared.getNumber())));
+            return -QueuedMessage.bytesOf(Objects.requireNonNull(byNumber.remove(shared.getNumber())));
         }
-        Message message = LinkMessages.read(shared.getMessage());
+        BrokerMessage message = LinkMessages.read(shared.getMessage());
         byNumber.put(shared.getNumber(), message);
-        return Entry.bytesOf(message);
+        return QueuedMessage.bytesOf(message);
     }
 
-    Message read(TemporaryMessage sent) {
+    BrokerMessage read(TemporaryMessage sent) {
         return sent.getShared() == 0 ? LinkMessages.read(sent) : Objects.requireNonNull(byNumber.get(sent.getShared()));
     }
 

@@ -3,8 +3,8 @@ package io.holdfast.protocols.rabbitmq.temporary;
 import io.holdfast.internal.v1.TemporaryCall;
 import io.holdfast.internal.v1.TemporaryEvent;
 import io.holdfast.internal.v1.TemporaryName;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueCounts;
 import java.time.Duration;
@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** A temporary queue of another node, through the link to that node. */
 final class RemoteQueue implements QueueAccess {
-    private final GuestLink link;
+    private final RemoteQueueClient link;
     private final TemporaryName name;
 
-    RemoteQueue(GuestLink link, DeclaredQueue queue) {
+    RemoteQueue(RemoteQueueClient link, DeclaredQueue queue) {
         this.link = link;
         name = TemporaryName.newBuilder()
                 .setNamespace(queue.getDeclaration().getNamespace())
@@ -30,13 +30,13 @@ final class RemoteQueue implements QueueAccess {
     }
 
     @Override
-    public CompletableFuture<Boolean> add(Message message, Duration delay) {
+    public CompletableFuture<Boolean> add(BrokerMessage message, Duration delay) {
         return link.add(call(), message, delay).thenApply(answer -> !answer.getFull());
     }
 
     @Override
-    public CompletableFuture<Subscription> subscribe(
-            boolean isExclusive, int priority, int room, Subscription.Sink sink) {
+    public CompletableFuture<QueueSubscription> subscribe(
+            boolean isExclusive, int priority, int room, QueueSubscription.Sink sink) {
         long id = link.newId();
         TemporaryCall.Subscribe.Builder terms = TemporaryCall.Subscribe.newBuilder()
                 .setExclusive(isExclusive)
@@ -73,7 +73,7 @@ final class RemoteQueue implements QueueAccess {
         return link.ask(call().setPurge(true)).thenApply(TemporaryEvent::getPurged);
     }
 
-    private final class Consumer implements Subscription {
+    private final class Consumer implements QueueSubscription {
         private final long id;
 
         Consumer(long id) {

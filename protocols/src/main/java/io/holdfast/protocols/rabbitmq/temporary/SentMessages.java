@@ -2,7 +2,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import io.holdfast.internal.v1.SharedMessage;
 import io.holdfast.internal.v1.TemporaryMessage;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -19,7 +19,7 @@ final class SentMessages {
     private final Consumer<SharedMessage> link;
 
     // Guarded by this object.
-    private final Map<Message, Shared> shared = new IdentityHashMap<>();
+    private final Map<BrokerMessage, Shared> shared = new IdentityHashMap<>();
     private long lastNumber;
 
     /** @param end must run once, after the other end has read the message */
@@ -40,13 +40,13 @@ final class SentMessages {
         this.link = link;
     }
 
-    Use use(Message message) {
-        return Entry.isLarge(Entry.bytesOf(message)) && mayShare.getAsBoolean()
+    Use use(BrokerMessage message) {
+        return QueuedMessage.isLarge(QueuedMessage.bytesOf(message)) && mayShare.getAsBoolean()
                 ? share(message)
                 : new Use(LinkMessages.write(message), NOTHING);
     }
 
-    private synchronized Use share(Message message) {
+    private synchronized Use share(BrokerMessage message) {
         Shared one = shared.computeIfAbsent(message, first -> new Shared(++lastNumber));
         if (one.uses++ == 0) {
             link.accept(SharedMessage.newBuilder()
@@ -57,7 +57,7 @@ final class SentMessages {
         return new Use(TemporaryMessage.newBuilder().setShared(one.number).build(), () -> endUse(message, one));
     }
 
-    private synchronized void endUse(Message message, Shared one) {
+    private synchronized void endUse(BrokerMessage message, Shared one) {
         if (--one.uses == 0) {
             shared.remove(message);
             link.accept(SharedMessage.newBuilder().setNumber(one.number).build());

@@ -1,10 +1,10 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.QueueReader;
@@ -16,8 +16,8 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.server.ApiServer;
-import io.holdfast.protocols.rabbitmq.exchange.Lookups;
 import io.holdfast.protocols.rabbitmq.exchange.Topology;
+import io.holdfast.protocols.rabbitmq.exchange.TopologyLookups;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
@@ -46,7 +46,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     private final Executor executor;
     private final TemporaryMetrics metrics;
     private final TopologyRows rows;
-    private final OwnQueues own;
+    private final LocalTemporaryQueues own;
     private final QueueLinks links;
     private final RepeatedTask ticks;
     private final Topology.Listener listener = new RowChanges();
@@ -76,7 +76,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
                 rows::linksShareMessages,
                 clock,
                 metrics);
-        own = new OwnQueues(rows, new QueueSurroundings(clock, memory, deadLetters, metrics));
+        own = new LocalTemporaryQueues(rows, new QueueContext(clock, memory, deadLetters, metrics));
         links = new QueueLinks(
                 other -> channels.open(state.nodeAddress(other)),
                 own,
@@ -99,12 +99,12 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         };
     }
 
-    public CompletableFuture<Added> add(DeclaredQueue queue, Message message) {
+    public CompletableFuture<Added> add(DeclaredQueue queue, BrokerMessage message) {
         return add(queue, message, Duration.ZERO);
     }
 
     /** The future never fails. It completes up to a second late while the queue fills up faster than its consumers empty it. */
-    public CompletableFuture<Added> add(DeclaredQueue queue, Message message, Duration delay) {
+    public CompletableFuture<Added> add(DeclaredQueue queue, BrokerMessage message, Duration delay) {
         return on(queue, access -> access.add(message, delay)).handle((isStored, failure) -> {
             if (failure == null) {
                 // The nodes of feature level 2 give this answer for a lack of memory too.
@@ -131,8 +131,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     }
 
     public CompletableFuture<QueueConsumer> consume(
-            RequestContext context, DeclaredQueue queue, ConsumerTerms terms, MessageReceiver receiver) {
-        return on(queue, access -> Feed.start(access, terms, receiver));
+            RequestContext context, DeclaredQueue queue, ConsumerOptions terms, MessageReceiver receiver) {
+        return on(queue, access -> TemporaryConsumer.start(access, terms, receiver));
     }
 
     /** Takes one message without waiting. It sees each message that was stored before the call. */
@@ -161,7 +161,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         QueueAccess access = host == state.nodeId() ? open(queue) : remote(queue, host);
         QueueDeclaration declaration = queue.getDeclaration();
         return access == null
-                ? CompletableFuture.failedFuture(Lookups.noQueue(declaration.getNamespace(), declaration.getName()))
+                ? CompletableFuture.failedFuture(
+                        TopologyLookups.noQueue(declaration.getNamespace(), declaration.getName()))
                 : call.apply(access);
     }
 

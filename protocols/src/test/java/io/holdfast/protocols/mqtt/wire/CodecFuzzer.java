@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.protocols.mqtt.session.client.Delivery;
+import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.wire.SentProperties.Place;
 import io.netty.buffer.ByteBuf;
@@ -29,8 +29,8 @@ public final class CodecFuzzer {
         for (MqttVersion version : MqttVersion.values()) {
             try {
                 read(Unpooled.copiedBuffer(input), version);
-            } catch (ProtocolError e) {
-                byte[] last = new Replies(MqttVersion.MQTT_5, Long.MAX_VALUE, true).disconnect(e.code, e.detail);
+            } catch (MqttError e) {
+                byte[] last = new ReplyPackets(MqttVersion.MQTT_5, Long.MAX_VALUE, true).disconnect(e.code, e.detail);
                 assertThat(decode(last, MqttVersion.MQTT_5).variableHeader())
                         .isInstanceOf(MqttReasonCodeAndPropertiesVariableHeader.class);
             }
@@ -42,32 +42,32 @@ public final class CodecFuzzer {
     }
 
     private static MqttMessage decode(byte[] packet, MqttVersion version) {
-        return Codec.decode(Unpooled.wrappedBuffer(packet), version);
+        return MqttCodec.decode(Unpooled.wrappedBuffer(packet), version);
     }
 
     private static void read(ByteBuf arrived, MqttVersion version) {
-        int size = Codec.packetBytes(arrived);
+        int size = MqttCodec.packetBytes(arrived);
         if (size == 0 || size > arrived.readableBytes()) {
             return;
         }
         ByteBuf bytes = arrived.readSlice(size);
-        if (Codec.isConnect(bytes)) {
+        if (MqttCodec.isConnect(bytes)) {
             connect(bytes);
             return;
         }
-        MqttMessage packet = Codec.decode(bytes, version);
+        MqttMessage packet = MqttCodec.decode(bytes, version);
         if (packet instanceof MqttPublishMessage publish) {
             deliver(publish);
         } else if (packet instanceof MqttSubscribeMessage subscribe) {
-            subscribe.payload().topicSubscriptions().forEach(asked -> Names.subscription(asked, 0, false));
+            subscribe.payload().topicSubscriptions().forEach(asked -> MqttTopicNames.subscription(asked, 0, false));
         }
     }
 
     private static void connect(ByteBuf bytes) {
-        Replies replies = new Replies(Connect.versionOfRefusal(bytes), Long.MAX_VALUE, true);
+        ReplyPackets replies = new ReplyPackets(ConnectPacket.versionOfRefusal(bytes), Long.MAX_VALUE, true);
         try {
-            assertThat(Connect.of(bytes).request().clientId()).isNotEmpty();
-        } catch (ProtocolError e) {
+            assertThat(ConnectPacket.of(bytes).request().clientId()).isNotEmpty();
+        } catch (MqttError e) {
             byte[] refusal = replies.refused(e.code, e.detail);
             assertThat(refusal != null || !replies.isV5()).isTrue();
         }
@@ -75,11 +75,13 @@ public final class CodecFuzzer {
 
     private static void deliver(MqttPublishMessage sent) {
         SentProperties properties = Place.PUBLISH.read(sent.variableHeader().properties());
-        String name = new Names().resolve(sent.variableHeader().topicName(), properties);
-        LiveMessage message = properties.toMessage(Names.toPublish(name), ByteBufUtil.getBytes(sent.payload()));
+        String name = new MqttTopicNames().resolve(sent.variableHeader().topicName(), properties);
+        LiveMessage message =
+                properties.toMessage(MqttTopicNames.toPublish(name), ByteBufUtil.getBytes(sent.payload()));
         for (MqttVersion version : List.of(MqttVersion.MQTT_3_1_1, MqttVersion.MQTT_5)) {
             for (int packetId : new int[] {1, 65_000}) { // the second one reuses the bytes of the first
-                Delivery delivery = new Delivery(message, Qos.AT_LEAST_ONCE, packetId, false, false, List.of());
+                ClientDelivery delivery =
+                        new ClientDelivery(message, Qos.AT_LEAST_ONCE, packetId, false, false, List.of());
                 byte[] packet = Bytes.concat(
                         PublishPackets.of(delivery, version == MqttVersion.MQTT_5),
                         PublishPackets.sharedPayload(delivery));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.protocols.mqtt.session.client.Delivery;
+import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
@@ -25,13 +25,14 @@ class PublishPacketsTest {
         byte[] payload = new byte[size];
         new Random(size).nextBytes(payload);
         LiveMessage message = new LiveMessage(Subject.parse("a"), null, new LogRecord(0, null, payload, List.of()));
-        Delivery delivery = new Delivery(message, Qos.AT_LEAST_ONCE, 7, false, false, List.of());
+        ClientDelivery delivery = new ClientDelivery(message, Qos.AT_LEAST_ONCE, 7, false, false, List.of());
 
         byte[] packet = Bytes.concat(PublishPackets.of(delivery, true), payload);
 
         assertThat(PublishPackets.sharedPayload(delivery) == payload).isTrue();
-        assertThat(Codec.packetBytes(Unpooled.wrappedBuffer(packet))).isEqualTo(packet.length);
-        MqttPublishMessage got = (MqttPublishMessage) Codec.decode(Unpooled.wrappedBuffer(packet), MqttVersion.MQTT_5);
+        assertThat(MqttCodec.packetBytes(Unpooled.wrappedBuffer(packet))).isEqualTo(packet.length);
+        MqttPublishMessage got =
+                (MqttPublishMessage) MqttCodec.decode(Unpooled.wrappedBuffer(packet), MqttVersion.MQTT_5);
         assertThat(got.variableHeader().packetId()).isEqualTo(7);
         assertThat(ByteBufUtil.getBytes(got.payload())).isEqualTo(payload);
     }

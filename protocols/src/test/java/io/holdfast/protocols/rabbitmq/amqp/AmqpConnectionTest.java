@@ -20,7 +20,7 @@ import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.QueueConsumer;
-import io.holdfast.protocols.rabbitmq.channel.Declarations.Declared;
+import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations.Declared;
 import io.holdfast.protocols.rabbitmq.channel.ScriptedBroker;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
@@ -146,14 +146,14 @@ class AmqpConnectionTest {
     /** Each frame but content headers, in short. */
     private List<String> read() {
         return ClientFrames.split(readBytes()).stream()
-                .filter(frame -> frame.type != Frames.HEADER)
+                .filter(frame -> frame.type != AmqpFrames.HEADER)
                 .map(frame -> frame.channel + " " + describe(frame))
                 .toList();
     }
 
     private static String describe(Frame frame) {
-        if (frame.type != Frames.METHOD) {
-            return frame.type == Frames.BODY ? "body " + frame.getPayload().length : "heartbeat";
+        if (frame.type != AmqpFrames.METHOD) {
+            return frame.type == AmqpFrames.BODY ? "body " + frame.getPayload().length : "heartbeat";
         }
         Method method = ClientFrames.methodOf(frame);
         String details = "";
@@ -231,7 +231,7 @@ class AmqpConnectionTest {
 
     @Test
     void shouldExpectNoHeartbeatsWhileALargeFrameArrives() {
-        open(Frames.BYTES_MAX, 1, "/");
+        open(AmqpFrames.BYTES_MAX, 1, "/");
         say(1, new AMQImpl.Channel.Open(""));
         byte[] message = ClientFrames.join(
                 ClientFrames.publish(1, PUBLISH, new AMQP.BasicProperties(), new byte[100_000], 100_000));
@@ -268,7 +268,7 @@ class AmqpConnectionTest {
                 1, new AMQP.BasicProperties.Builder().headers(table).build(), 1));
         assertThat(memory.used()).as("incomplete").isGreaterThan(values * valueBytesMin);
 
-        say(ClientFrames.frame(Frames.BODY, 1, new byte[1]));
+        say(ClientFrames.frame(AmqpFrames.BODY, 1, new byte[1]));
         assertThat(memory.used()).as("not committed").isGreaterThan(values * valueBytesMin);
 
         for (int i = 0; i <= WaitingCommands.BYTES_MAX / (values * valueBytesMin); i++) {
@@ -295,7 +295,7 @@ class AmqpConnectionTest {
         open(0, 10, "/");
         Duration half = Duration.ofSeconds(5);
         after(half);
-        say(ClientFrames.frame(Frames.HEARTBEAT, 0, new byte[0]));
+        say(ClientFrames.frame(AmqpFrames.HEARTBEAT, 0, new byte[0]));
 
         for (int i = 0; i < 4; i++) {
             assertThat(after(half)).containsExactly("0 heartbeat");
@@ -320,7 +320,7 @@ class AmqpConnectionTest {
     void shouldLimitTheConsumersOfAllChannelsTogether() {
         open();
         AMQImpl.Basic.Consume consume = new AMQImpl.Basic.Consume(0, "q", "", false, false, false, false, Map.of());
-        for (int i = 0; i < Consumers.COUNT_MAX; i++) {
+        for (int i = 0; i < AmqpConsumers.COUNT_MAX; i++) {
             say(1 + i % 2, consume);
             broker.lastRequest().complete(CONSUMER);
             assertThat(read()).singleElement().asString().contains("consume-ok");

@@ -14,8 +14,8 @@ public final class AmqpParserFuzzer {
     /** Random bytes hardly ever form a frame, so the input is also tried as the payload of one. */
     public static void fuzzerTestOneInput(byte[] input) {
         check(input);
-        check(ClientFrames.frame(Frames.METHOD, 1, input));
-        check(ClientFrames.join(List.of(PUBLISH, ClientFrames.frame(Frames.HEADER, 1, input))));
+        check(ClientFrames.frame(AmqpFrames.METHOD, 1, input));
+        check(ClientFrames.join(List.of(PUBLISH, ClientFrames.frame(AmqpFrames.HEADER, 1, input))));
     }
 
     private static void check(byte[] input) {

@@ -10,8 +10,8 @@ import com.google.protobuf.ByteString;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.impl.AMQImpl;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.TypedValues;
@@ -60,7 +60,7 @@ class AmqpParserTest {
     void shouldReadTheFieldsOfEachMethod() {
         for (int round = 0; round < ROUNDS; round++) {
             methods().forEach((method, fields) -> {
-                Command command =
+                AmqpCommand command =
                         ParsedCommands.of(method(7, method)).commands().get(0);
 
                 assertThat(command.method().label()).isEqualTo(method.protocolMethodName());
@@ -69,7 +69,7 @@ class AmqpParserTest {
         }
     }
 
-    private Map<Method, Fields> methods() {
+    private Map<Method, MethodFields> methods() {
         boolean a = random.nextBoolean();
         boolean b = random.nextBoolean();
         boolean c = random.nextBoolean();
@@ -79,30 +79,32 @@ class AmqpParserTest {
         Map<String, Object> sent = Map.of("n", tag);
         Map<String, TypedValue> read = Map.of("n", TypedValues.of(tag));
         Verdict refusal = b ? Verdict.REQUEUE : Verdict.REJECT;
-        Map<Method, Fields> all = new LinkedHashMap<>();
+        Map<Method, MethodFields> all = new LinkedHashMap<>();
         all.put(
                 new AMQImpl.Exchange.Declare(0, "x", "t", a, b, c, d, e, sent),
-                new Fields.DeclareExchange("x", "t", a, b, c, d, e, read));
-        all.put(new AMQImpl.Exchange.Delete(0, "x", a, b), new Fields.DeleteExchange("x", a, b));
-        all.put(new AMQImpl.Exchange.Bind(0, "d", "s", "k", a, sent), new Fields.Bind("d", "s", "k", a, read));
-        all.put(new AMQImpl.Exchange.Unbind(0, "d", "s", "k", a, sent), new Fields.Bind("d", "s", "k", a, read));
+                new MethodFields.DeclareExchange("x", "t", a, b, c, d, e, read));
+        all.put(new AMQImpl.Exchange.Delete(0, "x", a, b), new MethodFields.DeleteExchange("x", a, b));
+        all.put(new AMQImpl.Exchange.Bind(0, "d", "s", "k", a, sent), new MethodFields.Bind("d", "s", "k", a, read));
+        all.put(new AMQImpl.Exchange.Unbind(0, "d", "s", "k", a, sent), new MethodFields.Bind("d", "s", "k", a, read));
         all.put(
                 new AMQImpl.Queue.Declare(0, "q", a, b, c, d, e, sent),
-                new Fields.DeclareQueue("q", a, b, c, d, e, read));
-        all.put(new AMQImpl.Queue.Bind(0, "q", "x", "k", a, sent), new Fields.Bind("q", "x", "k", a, read));
-        all.put(new AMQImpl.Queue.Unbind(0, "q", "x", "k", sent), new Fields.Bind("q", "x", "k", false, read));
-        all.put(new AMQImpl.Queue.Purge(0, "q", a), new Fields.Purge("q", a));
-        all.put(new AMQImpl.Queue.Delete(0, "q", a, b, c), new Fields.DeleteQueue("q", a, b, c));
-        all.put(new AMQImpl.Basic.Qos(1, 65_535, a), new Fields.Qos(1, 65_535, a));
-        all.put(new AMQImpl.Basic.Consume(0, "q", "c", a, b, c, d, sent), new Fields.Consume("q", "c", b, c, d, read));
-        all.put(new AMQImpl.Basic.Cancel("c", a), new Fields.Cancel("c", a));
-        all.put(new AMQImpl.Basic.Get(0, "q", a), new Fields.Get("q", a));
-        all.put(new AMQImpl.Basic.Ack(tag, a), new Fields.Settle(tag, a, Verdict.ACCEPT));
-        all.put(new AMQImpl.Basic.Reject(tag, b), new Fields.Settle(tag, false, refusal));
-        all.put(new AMQImpl.Basic.Nack(tag, a, b), new Fields.Settle(tag, a, refusal));
-        all.put(new AMQImpl.Basic.Recover(a), new Fields.Recover(a));
-        all.put(new AMQImpl.Confirm.Select(a), new Fields.SelectConfirms(a));
-        all.put(new AMQImpl.Tx.Rollback(), Fields.None.NONE);
+                new MethodFields.DeclareQueue("q", a, b, c, d, e, read));
+        all.put(new AMQImpl.Queue.Bind(0, "q", "x", "k", a, sent), new MethodFields.Bind("q", "x", "k", a, read));
+        all.put(new AMQImpl.Queue.Unbind(0, "q", "x", "k", sent), new MethodFields.Bind("q", "x", "k", false, read));
+        all.put(new AMQImpl.Queue.Purge(0, "q", a), new MethodFields.Purge("q", a));
+        all.put(new AMQImpl.Queue.Delete(0, "q", a, b, c), new MethodFields.DeleteQueue("q", a, b, c));
+        all.put(new AMQImpl.Basic.Qos(1, 65_535, a), new MethodFields.Qos(1, 65_535, a));
+        all.put(
+                new AMQImpl.Basic.Consume(0, "q", "c", a, b, c, d, sent),
+                new MethodFields.Consume("q", "c", b, c, d, read));
+        all.put(new AMQImpl.Basic.Cancel("c", a), new MethodFields.Cancel("c", a));
+        all.put(new AMQImpl.Basic.Get(0, "q", a), new MethodFields.Get("q", a));
+        all.put(new AMQImpl.Basic.Ack(tag, a), new MethodFields.Settle(tag, a, Verdict.ACCEPT));
+        all.put(new AMQImpl.Basic.Reject(tag, b), new MethodFields.Settle(tag, false, refusal));
+        all.put(new AMQImpl.Basic.Nack(tag, a, b), new MethodFields.Settle(tag, a, refusal));
+        all.put(new AMQImpl.Basic.Recover(a), new MethodFields.Recover(a));
+        all.put(new AMQImpl.Confirm.Select(a), new MethodFields.SelectConfirms(a));
+        all.put(new AMQImpl.Tx.Rollback(), MethodFields.None.NONE);
         return all;
     }
 
@@ -122,11 +124,11 @@ class AmqpParserTest {
             ParsedCommands parsed = ParsedCommands.of(mix(channels), () -> 1 + random.nextInt(300));
 
             assertThat(parsed.commands()).as("seed %d", SEED).hasSize(3);
-            for (Command command : parsed.commands()) {
-                Message message = command.as(Fields.Publish.class).message();
+            for (AmqpCommand command : parsed.commands()) {
+                BrokerMessage message = command.as(MethodFields.Publish.class).message();
                 byte[] body = bodies.get(command.channel());
                 assertThat(message.body().toByteArray()).isEqualTo(body);
-                assertThat(ContentHeader.write(new FrameWriter().frame(Frames.HEADER, 1), message)
+                assertThat(ContentHeader.write(new AmqpFrameWriter().frame(AmqpFrames.HEADER, 1), message)
                                 .end()
                                 .toBytes())
                         .as("seed %d", SEED)
@@ -219,7 +221,7 @@ class AmqpParserTest {
         Map<String, TypedValue> unsigned = table("016142ff" + "016275ffff" + "016369ffffffff");
 
         assertThat(unsigned.values()).map(TypedValues::integer).containsExactly(255L, 65_535L, 4_294_967_295L);
-        assertThat(FieldTables.write(new FrameWriter(), unsigned).toBytes())
+        assertThat(FieldTables.write(new AmqpFrameWriter(), unsigned).toBytes())
                 .asHexString()
                 .isEqualToIgnoringCase("00000010016142ff016275ffff016369ffffffff");
         assertThat(table("016155fffe" + "01624cfffffffffffffffd").values())
@@ -234,9 +236,9 @@ class AmqpParserTest {
                 .set(MessageProperty.TYPE, "é".repeat(200))
                 .build();
         TypedValue huge = TypedValue.newBuilder().setDecimal("1e999999999").build();
-        Message message = new Message("", "", properties, Map.of("€".repeat(90), huge), ByteString.EMPTY);
+        BrokerMessage message = new BrokerMessage("", "", properties, Map.of("€".repeat(90), huge), ByteString.EMPTY);
 
-        byte[] frame = ContentHeader.write(new FrameWriter().frame(Frames.HEADER, 1), message)
+        byte[] frame = ContentHeader.write(new AmqpFrameWriter().frame(AmqpFrames.HEADER, 1), message)
                 .end()
                 .toBytes();
 
@@ -256,15 +258,16 @@ class AmqpParserTest {
         assertThat(errorOf(unended)).isEqualTo("FRAME_ERROR - invalid_frame_end_marker");
         assertThat(errorOf(HexFormat.of().parseHex("010001ffffffff"))).startsWith("FRAME_ERROR - frame_too_large");
         assertThat(errorOf(frame(9, 0, new byte[0]))).startsWith("FRAME_ERROR - type 9");
-        assertThat(errorOf(frame(Frames.HEARTBEAT, 1, new byte[0]))).startsWith("UNEXPECTED_FRAME");
-        assertThat(errorOf(frame(Frames.METHOD, 1, new byte[] {0, 60, 0, 99}))).startsWith("COMMAND_INVALID");
-        assertThat(errorOf(frame(Frames.METHOD, 1, new byte[] {0, 60, 0, 30, 1, -1, 0})))
+        assertThat(errorOf(frame(AmqpFrames.HEARTBEAT, 1, new byte[0]))).startsWith("UNEXPECTED_FRAME");
+        assertThat(errorOf(frame(AmqpFrames.METHOD, 1, new byte[] {0, 60, 0, 99})))
+                .startsWith("COMMAND_INVALID");
+        assertThat(errorOf(frame(AmqpFrames.METHOD, 1, new byte[] {0, 60, 0, 30, 1, -1, 0})))
                 .isEqualTo("FRAME_ERROR - Malformed UTF-8 in shortstr");
         assertThat(errorOf(header(1, PLAIN, 0))).startsWith("UNEXPECTED_FRAME - expected method frame");
         assertThat(errorOf(publish, publish)).startsWith("UNEXPECTED_FRAME - expected content header");
         assertThat(errorOf(publish, header(1, PLAIN, 1), publish))
                 .startsWith("UNEXPECTED_FRAME - expected content body");
-        assertThat(errorOf(publish, header(1, PLAIN, 1), frame(Frames.BODY, 1, new byte[2])))
+        assertThat(errorOf(publish, header(1, PLAIN, 1), frame(AmqpFrames.BODY, 1, new byte[2])))
                 .startsWith("FRAME_ERROR - the body is larger");
     }
 
@@ -294,8 +297,8 @@ class AmqpParserTest {
         frames.add(method(1, new AMQImpl.Tx.Select()));
 
         assertThat(ParsedCommands.of(join(frames)).commands())
-                .map(Command::fields)
-                .containsExactly(new Fields.TooLarge(size, size - 1), Fields.None.NONE);
+                .map(AmqpCommand::fields)
+                .containsExactly(new MethodFields.TooLarge(size, size - 1), MethodFields.None.NONE);
     }
 
     @Test

@@ -50,7 +50,9 @@ final class ClientFrames {
                 new ArrayList<>(List.of(method(channel, publish), header(channel, properties, body.length)));
         for (int from = 0; from < body.length; from += pieceBytes) {
             frames.add(frame(
-                    Frames.BODY, channel, Arrays.copyOfRange(body, from, Math.min(body.length, from + pieceBytes))));
+                    AmqpFrames.BODY,
+                    channel,
+                    Arrays.copyOfRange(body, from, Math.min(body.length, from + pieceBytes))));
         }
         return frames;
     }

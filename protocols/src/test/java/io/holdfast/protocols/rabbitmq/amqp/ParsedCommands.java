@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.PartialBody;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.request.TestInbound;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -20,7 +20,7 @@ import java.util.function.IntSupplier;
  *
  * @param error the text of the error that has ended it; empty if there is none
  */
-record ParsedCommands(List<Command> commands, String error) {
+record ParsedCommands(List<AmqpCommand> commands, String error) {
     static final int BODY_BYTES_MAX = 10_000;
     static final int MEMORY_BYTES = 100_000;
 
@@ -42,7 +42,7 @@ record ParsedCommands(List<Command> commands, String error) {
 
     /** @param pieces how many bytes arrive next */
     static ParsedCommands of(byte[] input, IntSupplier pieces) {
-        List<Command> commands = new ArrayList<>();
+        List<AmqpCommand> commands = new ArrayList<>();
         AmqpParser parser = new AmqpParser(
                 commands::add,
                 BODY_BYTES_MAX,
@@ -68,16 +68,16 @@ record ParsedCommands(List<Command> commands, String error) {
         return parsed;
     }
 
-    List<Message> messages() {
+    List<BrokerMessage> messages() {
         return commands.stream()
-                .filter(command -> command.fields() instanceof Fields.Publish)
-                .map(command -> command.as(Fields.Publish.class).message())
+                .filter(command -> command.fields() instanceof MethodFields.Publish)
+                .map(command -> command.as(MethodFields.Publish.class).message())
                 .toList();
     }
 
     /** A consumer gets each message as it was read. */
-    private static void checkWritten(Message message) {
-        byte[] header = ContentHeader.write(new FrameWriter(), message).toBytes();
+    private static void checkWritten(BrokerMessage message) {
+        byte[] header = ContentHeader.write(new AmqpFrameWriter(), message).toBytes();
         assertThat(ContentHeader.read(new WireReader(Unpooled.wrappedBuffer(header), 0, header.length)))
                 .isEqualTo(new ContentHeader(message.body().size(), message.properties(), message.headers()));
     }

@@ -3,9 +3,9 @@ package io.holdfast.protocols.rabbitmq.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +24,8 @@ class HeldMessagesTest {
     private List<HeldMessage> hold(String name, HeldMessages.Timeout timeout) {
         HeldMessage message = new HeldMessage() {
             @Override
-            public Message message() {
-                return new Message("", name, MessageProperties.NONE, Map.of(), ByteString.EMPTY);
+            public BrokerMessage message() {
+                return new BrokerMessage("", name, MessageProperties.NONE, Map.of(), ByteString.EMPTY);
             }
 
             @Override

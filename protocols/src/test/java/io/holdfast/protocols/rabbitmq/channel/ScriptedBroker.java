@@ -1,10 +1,10 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
@@ -25,15 +25,15 @@ public final class ScriptedBroker {
     public final List<CompletableFuture<Object>> requests = new ArrayList<>();
 
     public CompletableFuture<Void> pause;
-    public ConsumerTerms terms;
+    public ConsumerOptions terms;
     public MessageReceiver receiver;
 
     public final BrokerSession session = new BrokerSession() {
         @Override
-        public Declarations declarations() {
-            return (Declarations) Proxy.newProxyInstance(
+        public BrokerDeclarations declarations() {
+            return (BrokerDeclarations) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
-                    new Class<?>[] {Declarations.class},
+                    new Class<?>[] {BrokerDeclarations.class},
                     (proxy, method, arguments) -> request(method.getName() + " "
                             + arguments[0].toString().strip().replace('\n', ' ')));
         }
@@ -64,8 +64,8 @@ public final class ScriptedBroker {
     public HeldMessage held(String name, int bodyBytes) {
         return new HeldMessage() {
             @Override
-            public Message message() {
-                return new Message(
+            public BrokerMessage message() {
+                return new BrokerMessage(
                         "", name, MessageProperties.NONE, Map.of(), ByteString.copyFrom(new byte[bodyBytes]));
             }
 
@@ -83,7 +83,7 @@ public final class ScriptedBroker {
 
     private final class Channel implements BrokerChannel {
         @Override
-        public CompletableFuture<BrokerSession.Published> publish(Message message) {
+        public CompletableFuture<BrokerSession.Published> publish(BrokerMessage message) {
             calls.add("publish " + message.routingKey());
             CompletableFuture<BrokerSession.Published> result = new CompletableFuture<>();
             publishes.add(result);
@@ -101,7 +101,7 @@ public final class ScriptedBroker {
         }
 
         @Override
-        public CompletableFuture<QueueConsumer> consume(String queue, ConsumerTerms asked, MessageReceiver to) {
+        public CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions asked, MessageReceiver to) {
             terms = asked;
             receiver = to;
             return request("consume " + queue);
@@ -114,9 +114,9 @@ public final class ScriptedBroker {
 
         @Override
         public CompletableFuture<List<BrokerSession.Published>> commit(
-                List<Message> messages, List<HeldMessage> accepted) {
+                List<BrokerMessage> messages, List<HeldMessage> accepted) {
             return request("commit "
-                    + messages.stream().map(Message::routingKey).toList() + " "
+                    + messages.stream().map(BrokerMessage::routingKey).toList() + " "
                     + accepted.stream().map(held -> held.message().routingKey()).toList());
         }
 

@@ -2,7 +2,7 @@ package io.holdfast.protocols.rabbitmq.stomp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import java.util.function.Consumer;
 
 /**
@@ -17,34 +17,34 @@ public final class FrameParserFuzzer {
             ParsedFrames whole = ParsedFrames.of(input, version);
             assertThat(ParsedFrames.of(input, version, () -> 1 + input.length % 7))
                     .isEqualTo(whole);
-            for (Frame frame : whole.frames()) {
-                read(frame, Login::of);
+            for (StompFrame frame : whole.frames()) {
+                read(frame, ConnectFrame::of);
                 read(frame, SubscribeHeaders::of);
-                read(frame, send -> QueueHeaders.ofSubscription(send, Destination.of(send), "client"));
+                read(frame, send -> QueueHeaders.ofSubscription(send, StompDestination.of(send), "client"));
                 read(frame, FrameParserFuzzer::deliver);
             }
         }
     }
 
-    private static void read(Frame frame, Consumer<Frame> reading) {
+    private static void read(StompFrame frame, Consumer<StompFrame> reading) {
         try {
             reading.accept(frame);
         } catch (StompError e) {
             assertThat(ParsedFrames.of(e.frame(StompVersion.V1_2, null), StompVersion.V1_2)
                             .frames())
                     .singleElement()
-                    .returns("ERROR", Frame::command);
+                    .returns("ERROR", StompFrame::command);
         }
     }
 
-    private static void deliver(Frame send) {
-        Message message = MessageHeaders.toMessage(send, Destination.of(send), 0);
+    private static void deliver(StompFrame send) {
+        BrokerMessage message = MessageHeaders.toMessage(send, StompDestination.of(send), 0);
         for (StompVersion version : StompVersion.values()) {
-            FrameWriter frame = new FrameWriter("SEND", version); // only its length counts for the parser
+            StompFrameWriter frame = new StompFrameWriter("SEND", version); // only its length counts for the parser
             MessageHeaders.write(message, frame);
             ParsedFrames again = ParsedFrames.of(frame.end(message.body()), version);
             if (!again.error().equals("Frame too large")) { // escapes make headers longer
-                assertThat(again.frames()).singleElement().returns(message.body(), Frame::body);
+                assertThat(again.frames()).singleElement().returns(message.body(), StompFrame::body);
             }
         }
     }

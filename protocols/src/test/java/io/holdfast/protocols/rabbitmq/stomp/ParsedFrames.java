@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
  *
  * @param error the title of the error that follows the frames; empty if there is none
  */
-record ParsedFrames(List<Frame> frames, String error) {
+record ParsedFrames(List<StompFrame> frames, String error) {
     static final int BODY_BYTES_MAX = 100_000;
 
     static ParsedFrames of(byte[] input, StompVersion version) {
@@ -22,17 +22,17 @@ record ParsedFrames(List<Frame> frames, String error) {
     /** @param pieces the sizes in which the bytes arrive */
     static ParsedFrames of(byte[] input, StompVersion version, IntSupplier pieces) {
         ByteBuf passed = Unpooled.buffer();
-        FrameParser parser = new FrameParser(passed::writeBytes);
+        StompParser parser = new StompParser(passed::writeBytes);
         parser.connected(version, BODY_BYTES_MAX);
-        List<Frame> frames = new ArrayList<>();
+        List<StompFrame> frames = new ArrayList<>();
         ByteBuf arrived = Unpooled.wrappedBuffer(input);
         try {
             for (int end = 0; end < input.length; ) {
                 end = Math.min(input.length, end + pieces.getAsInt());
                 arrived.writerIndex(end);
-                for (Frame frame = parser.read(arrived); frame != null; frame = parser.read(arrived)) {
+                for (StompFrame frame = parser.read(arrived); frame != null; frame = parser.read(arrived)) {
                     ByteString body = ByteString.copyFrom(passed.nioBuffer()).concat(frame.body());
-                    frames.add(new Frame(frame.command(), frame.headers(), body));
+                    frames.add(new StompFrame(frame.command(), frame.headers(), body));
                     passed.clear();
                 }
             }

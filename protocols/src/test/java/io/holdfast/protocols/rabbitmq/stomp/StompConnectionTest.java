@@ -10,12 +10,12 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayMetrics;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.TypedValues;
+import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations.Declared;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
-import io.holdfast.protocols.rabbitmq.channel.Declarations.Declared;
 import io.holdfast.protocols.rabbitmq.channel.ScriptedBroker;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
@@ -406,9 +406,9 @@ class StompConnectionTest {
     void shouldSendNoHeaderThatAClientWhichTrimsNamesTakesForOneOfTheFrame() {
         TypedValue zero = TypedValues.of("0");
         Map<String, TypedValue> headers = Map.of(" content-length", zero, "ack\t", zero, " own", zero);
-        FrameWriter frame = new FrameWriter("MESSAGE", StompVersion.V1_2);
+        StompFrameWriter frame = new StompFrameWriter("MESSAGE", StompVersion.V1_2);
 
-        MessageHeaders.write(new Message("", "q", MessageProperties.NONE, headers, ByteString.EMPTY), frame);
+        MessageHeaders.write(new BrokerMessage("", "q", MessageProperties.NONE, headers, ByteString.EMPTY), frame);
 
         assertThat(new String(frame.end(), ISO_8859_1)).isEqualTo("MESSAGE\n own:0\n\n\0\n");
     }

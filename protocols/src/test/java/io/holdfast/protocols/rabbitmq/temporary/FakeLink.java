@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /** A link from another node to a {@link FakeNode}. Nothing travels until the test says so. */
 final class FakeLink {
-    final GuestLink guest;
-    final HostLink host;
+    final RemoteQueueClient guest;
+    final RemoteQueueServer host;
     final MemoryShare guestMemory = MemoryShare.of(128 << 20);
     long guestIndex;
 
@@ -18,9 +18,9 @@ final class FakeLink {
     private boolean isCut;
 
     FakeLink(FakeNode node) {
-        guest = new GuestLink(
+        guest = new RemoteQueueClient(
                 1, wire(this::toHost), () -> guestIndex, node::linksShareMessages, guestMemory, work::add);
-        host = new HostLink(wire(this::toGuest), node.queues, node, work::add);
+        host = new RemoteQueueServer(wire(this::toGuest), node.queues, node, work::add);
     }
 
     private void toHost(UseRequest request) {

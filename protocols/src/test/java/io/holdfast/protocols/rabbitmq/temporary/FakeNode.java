@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.config.TemporaryLimits;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.DeclaredQueue;
@@ -28,7 +28,7 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     static final TemporaryLimits ROOMY = new TemporaryLimits(64 << 20, 128 << 20);
 
     final FakeClock clock = new FakeClock();
-    final OwnQueues queues;
+    final LocalTemporaryQueues queues;
     /** Each as its body, a space, and its cause. */
     final List<String> deadLetters = new ArrayList<>();
 
@@ -47,9 +47,9 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
 
     FakeNode(TemporaryLimits limits) {
         TemporaryMetrics metrics = new TemporaryMetrics(registry);
-        queues = new OwnQueues(
+        queues = new LocalTemporaryQueues(
                 this,
-                new QueueSurroundings(
+                new QueueContext(
                         clock,
                         new QueueMemory(
                                 limits,
@@ -61,8 +61,8 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
                         metrics));
     }
 
-    static Message message(String body) {
-        return new Message("", "key", MessageProperties.NONE, Map.of(), ByteString.copyFromUtf8(body));
+    static BrokerMessage message(String body) {
+        return new BrokerMessage("", "key", MessageProperties.NONE, Map.of(), ByteString.copyFromUtf8(body));
     }
 
     static QueueDeclaration.Builder declaration(String name, Map<String, ?> arguments) {
@@ -153,7 +153,7 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
             String queue,
             String exchange,
             @Nullable String key,
-            Message message,
+            BrokerMessage message,
             Cause cause,
             Attempts attempts) {
         if (isFailing) {

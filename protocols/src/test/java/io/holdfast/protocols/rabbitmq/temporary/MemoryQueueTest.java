@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.TemporaryLimits;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.DeclaredQueue;
@@ -78,7 +78,7 @@ class MemoryQueueTest {
     void shouldKeepTheSingleActiveConsumerUntilItLeavesAndThenChooseByPriorityAndAge() {
         MemoryQueue queue = node.queue("work", Map.of("x-single-active-consumer", true));
         List<Receiver> receivers = IntStream.of(0, 1, 5, 5)
-                .mapToObj(priority -> new Receiver(queue, new ConsumerTerms("test", false, priority, List.of())))
+                .mapToObj(priority -> new Receiver(queue, new ConsumerOptions("test", false, priority, List.of())))
                 .toList();
 
         add(queue, "a");
@@ -113,7 +113,7 @@ class MemoryQueueTest {
         IntStream.range(0, 1_000).forEach(i -> add(queue, Integer.toString(i)));
 
         assertThat(slow.bodies()).containsExactly("0");
-        assertThat(queue.counts(false).join().getHeld()).isEqualTo(1 + Feed.WINDOW);
+        assertThat(queue.counts(false).join().getHeld()).isEqualTo(1 + TemporaryConsumer.WINDOW);
 
         assertThat(slow.cancel()).isCompleted();
         slow.room.complete(null);
@@ -262,23 +262,25 @@ class MemoryQueueTest {
             CompletableFuture<Void> end = new CompletableFuture<>();
             received.add(bodies);
             ends.add(end);
-            Feed.start(queue, new ConsumerTerms("test", false, 0, List.of(shared)), new MessageReceiver() {
-                @Override
-                public CompletableFuture<?> receive(List<HeldMessage> messages) {
-                    messages.forEach(held -> bodies.add(Receiver.body(held)));
-                    messages.forEach(held -> CompletableFuture.runAsync(() -> held.settle(Verdict.ACCEPT), threads));
-                    if (bodies.size() >= count) {
-                        end.complete(null);
-                        return end;
-                    }
-                    return CompletableFuture.runAsync(() -> {}, threads);
-                }
+            TemporaryConsumer.start(
+                    queue, new ConsumerOptions("test", false, 0, List.of(shared)), new MessageReceiver() {
+                        @Override
+                        public CompletableFuture<?> receive(List<HeldMessage> messages) {
+                            messages.forEach(held -> bodies.add(Receiver.body(held)));
+                            messages.forEach(
+                                    held -> CompletableFuture.runAsync(() -> held.settle(Verdict.ACCEPT), threads));
+                            if (bodies.size() >= count) {
+                                end.complete(null);
+                                return end;
+                            }
+                            return CompletableFuture.runAsync(() -> {}, threads);
+                        }
 
-                @Override
-                public void ended(Refusal cause) {
-                    end.completeExceptionally(cause);
-                }
-            });
+                        @Override
+                        public void ended(Refusal cause) {
+                            end.completeExceptionally(cause);
+                        }
+                    });
             threads.execute(() -> IntStream.range(0, count).forEach(n -> add(queue, Integer.toString(n))));
         }
 
@@ -291,7 +293,7 @@ class MemoryQueueTest {
 
     @Test
     void shouldCountAMessageOnceForAllItsQueues() {
-        Message message = message(LARGE);
+        BrokerMessage message = message(LARGE);
         List<MemoryQueue> queues = IntStream.range(0, 200)
                 .mapToObj(i -> node.queue("q" + i, Map.of()))
                 .toList();

@@ -7,10 +7,10 @@ import static io.holdfast.protocols.rabbitmq.temporary.MemoryQueueTest.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.TypedValues;
@@ -38,7 +38,7 @@ class QueueLinkTest {
         for (MessageProperty property : MessageProperty.values()) {
             properties.set(property, Integer.toString(100_000 + property.ordinal()));
         }
-        Message message = new Message(
+        BrokerMessage message = new BrokerMessage(
                 "exchange",
                 "schlüssel",
                 properties.build(),
@@ -233,7 +233,7 @@ class QueueLinkTest {
 
     @Test
     void shouldCarryAMessageOnceForAllQueuesAndOnceForAllConsumers() {
-        Message large = message("x".repeat(1 << 20));
+        BrokerMessage large = message("x".repeat(1 << 20));
         List<RemoteQueue> queues = IntStream.range(0, 200)
                 .mapToObj(i -> new RemoteQueue(link.guest, node.declare(declaration("q" + i, Map.of()))))
                 .toList();
@@ -260,7 +260,7 @@ class QueueLinkTest {
     @Test
     void shouldCopyAMessageForNodesOfAnEarlierLevelAndReleaseItWithTheLink() {
         node.linksShareMessages = false;
-        Message large = message("x".repeat(100_000));
+        BrokerMessage large = message("x".repeat(100_000));
         Receiver receiver = new Receiver(remote);
 
         remote.add(large, Duration.ZERO);

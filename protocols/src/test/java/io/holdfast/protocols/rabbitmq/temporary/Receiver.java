@@ -1,7 +1,7 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
@@ -19,11 +19,11 @@ final class Receiver implements MessageReceiver {
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
 
     Receiver(QueueAccess queue, Credit... credits) {
-        this(queue, new ConsumerTerms("test", false, 0, List.of(credits)));
+        this(queue, new ConsumerOptions("test", false, 0, List.of(credits)));
     }
 
-    Receiver(QueueAccess queue, ConsumerTerms terms) {
-        started = Feed.start(queue, terms, this);
+    Receiver(QueueAccess queue, ConsumerOptions terms) {
+        started = TemporaryConsumer.start(queue, terms, this);
     }
 
     @Override

@@ -2,11 +2,11 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
-import io.holdfast.node.message.Message;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.QueueSettings;
@@ -142,7 +142,7 @@ class TemporaryQueueSimulationTest {
             Long ttlMs = random.nextInt(4) == 0 ? Long.valueOf(random.nextInt(4) * 15L) : null;
             Duration delay = Duration.ofMillis(random.nextInt(6) == 0 ? random.nextInt(50) : 0);
             String body = published++ + "-".repeat(random.nextInt(10));
-            Message message = FakeNode.message(body)
+            BrokerMessage message = FakeNode.message(body)
                     .withProperties(MessageProperties.NONE
                             .with(MessageProperty.PRIORITY, priority == 0 ? null : Integer.toString(priority))
                             .with(MessageProperty.EXPIRATION, ttlMs == null ? null : ttlMs.toString()));
@@ -178,7 +178,8 @@ class TemporaryQueueSimulationTest {
         private void subscribe() {
             int limit = random.nextInt(4);
             Credit credit = new Credit(limit);
-            ConsumerTerms terms = new ConsumerTerms("test", random.nextInt(8) == 0, random.nextInt(2), List.of(credit));
+            ConsumerOptions terms =
+                    new ConsumerOptions("test", random.nextInt(8) == 0, random.nextInt(2), List.of(credit));
             Receiver receiver = new Receiver(queue, terms);
             link.carry();
             if (!model.admits(terms.isExclusive())) {

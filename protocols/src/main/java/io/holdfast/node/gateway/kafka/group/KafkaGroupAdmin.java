@@ -11,7 +11,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayOffsets;
 import io.holdfast.protocols.kafka.GatewayQueues.Queue;
-import io.holdfast.protocols.kafka.Place;
+import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.DeleteConsumerGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupRequest;
@@ -166,7 +166,7 @@ public final class KafkaGroupAdmin {
         String group = request.groupId();
         return offsets.beginDeletion(context, group)
                 .thenCompose(deletion -> {
-                    List<Place> places = new ArrayList<>();
+                    List<PartitionRef> places = new ArrayList<>();
                     OffsetDeleteResponseData response = new OffsetDeleteResponseData();
 
                     for (OffsetDeleteRequestTopic topic : request.topics()) {
@@ -183,7 +183,10 @@ public final class KafkaGroupAdmin {
 
     /** Adds the partitions whose offsets can be deleted to the places. */
     private static OffsetDeleteResponseTopic deleteOffsets(
-            GatewayOffsets.Deletion deletion, OffsetDeleteRequestTopic asked, boolean isRead, List<Place> places) {
+            GatewayOffsets.Deletion deletion,
+            OffsetDeleteRequestTopic asked,
+            boolean isRead,
+            List<PartitionRef> places) {
         OffsetDeleteResponseTopic answers = new OffsetDeleteResponseTopic().setName(asked.name());
         asked.partitions()
                 .forEach(one -> answers.partitions()
@@ -201,7 +204,7 @@ public final class KafkaGroupAdmin {
             } else if (isRead) {
                 answer.setErrorCode(KafkaErrors.GROUP_SUBSCRIBED_TO_TOPIC);
             } else {
-                places.add(new Place(topic.id(), answer.partitionIndex()));
+                places.add(new PartitionRef(topic.id(), answer.partitionIndex()));
             }
         }
         return answers;

@@ -6,7 +6,7 @@ import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
-import io.holdfast.node.gateway.kafka.wire.Coordinators;
+import io.holdfast.node.gateway.kafka.wire.FindCoordinatorResponses;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
@@ -181,7 +181,7 @@ public final class KafkaGroups implements AutoCloseable {
     }
 
     public CompletableFuture<Coordinator> coordinator(RequestContext context, String group) {
-        return coordinated.coordinator(context, group).handle((leader, failure) -> Coordinators.at(leader));
+        return coordinated.coordinator(context, group).handle((leader, failure) -> FindCoordinatorResponses.at(leader));
     }
 
     public CompletableFuture<JoinGroupResponseData> join(

@@ -12,7 +12,7 @@ import io.holdfast.node.gateway.kafka.wire.NamePattern;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
-import io.holdfast.protocols.kafka.Place;
+import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.AssignedPartition;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.ErrorReason;
@@ -86,9 +86,9 @@ public final class KafkaMembers {
             List<String> topics,
             @Nullable NamePattern pattern,
             int rebalanceMs,
-            Set<Place> owned,
-            Map<Place, Long> assigned,
-            Set<Place> restarting) {
+            Set<PartitionRef> owned,
+            Map<PartitionRef, Long> assigned,
+            Set<PartitionRef> restarting) {
         int weight() {
             return 10 + topics.size() + owned.size() + assigned.size();
         }
@@ -107,7 +107,7 @@ public final class KafkaMembers {
     }
 
     /** Whether a member has to start again at the committed offset of a partition, so that its own offset does not count any more. */
-    boolean isRestarting(String group, String member, Place place) {
+    boolean isRestarting(String group, String member, PartitionRef place) {
         Said said = members.getIfPresent(new Name(group, member));
         return said != null && said.restarting.contains(place);
     }
@@ -202,11 +202,12 @@ public final class KafkaMembers {
         if (before == null && !isComplete) {
             return null;
         }
-        Set<Place> owned = new HashSet<>();
+        Set<PartitionRef> owned = new HashSet<>();
         if (request.topicPartitions() != null) {
             request.topicPartitions()
                     .forEach(topic -> topic.partitions()
-                            .forEach(one -> owned.add(new Place(topic.topicId().getLeastSignificantBits(), one))));
+                            .forEach(one ->
+                                    owned.add(new PartitionRef(topic.topicId().getLeastSignificantBits(), one))));
         } else if (before != null) { // it says so as soon as it has given up some
             owned.addAll(before.owned);
             owned.addAll(before.assigned.keySet());
@@ -237,12 +238,12 @@ public final class KafkaMembers {
 
     private ConsumerGroupHeartbeatResponseData answer(
             Name name, Said said, ConsumerGroupHeartbeatRequestData request, HeartbeatResponse answer) {
-        Map<Place, Long> assigned = new HashMap<>();
-        Set<Place> restarting = new HashSet<>();
+        Map<PartitionRef, Long> assigned = new HashMap<>();
+        Set<PartitionRef> restarting = new HashSet<>();
         Map<Long, ConsumerGroupHeartbeatResponseData.TopicPartitions> topics = new TreeMap<>();
         for (AssignedPartition one : answer.getAssignedList()) {
             TopicPartition partition = one.getOwnership().getPartition();
-            Place place = new Place(partition.getTopicId(), partition.getPartition());
+            PartitionRef place = new PartitionRef(partition.getTopicId(), partition.getPartition());
             long since = one.getOwnership().getOwnershipEpoch();
             boolean wasSought = said.assigned.getOrDefault(place, since) != since || said.restarting.contains(place);
             if (wasSought && said.owned.contains(place)) {

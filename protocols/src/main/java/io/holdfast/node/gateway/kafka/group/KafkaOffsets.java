@@ -10,7 +10,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayOffsets;
 import io.holdfast.protocols.kafka.GroupOffset;
-import io.holdfast.protocols.kafka.Place;
+import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,7 +48,7 @@ public final class KafkaOffsets {
     private final GatewayGroups coordinated;
     private final KafkaGroups groups;
     private final KafkaMembers members;
-    private final OrderedRounds<Map<Place, Short>> commits;
+    private final OrderedRounds<Map<PartitionRef, Short>> commits;
 
     public KafkaOffsets(GatewayContext gateway, KafkaGroups groups, KafkaMembers members) {
         this.catalog = gateway.catalog();
@@ -60,7 +60,7 @@ public final class KafkaOffsets {
     }
 
     /** An item of a commit that is valid, with its place in the response. */
-    private record Item(Place place, OffsetCommitResponsePartition answer) {}
+    private record Item(PartitionRef place, OffsetCommitResponsePartition answer) {}
 
     /** Commits take effect in the order of their requests. Those that arrive while others are written share a Raft entry. */
     public CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
@@ -71,9 +71,9 @@ public final class KafkaOffsets {
     CompletableFuture<OffsetCommitResponseData> commit(
             RequestContext context,
             OffsetCommitRequestData request,
-            Function<Map<Place, GroupOffset>, CompletableFuture<Map<Place, Short>>> write) {
+            Function<Map<PartitionRef, GroupOffset>, CompletableFuture<Map<PartitionRef, Short>>> write) {
         OffsetCommitResponseData response = new OffsetCommitResponseData();
-        Map<Place, GroupOffset> committed = new HashMap<>();
+        Map<PartitionRef, GroupOffset> committed = new HashMap<>();
         List<Item> items = new ArrayList<>();
         for (OffsetCommitRequestTopic topic : request.topics()) {
             response.topics().add(collect(context, topic, committed, items));
@@ -88,7 +88,7 @@ public final class KafkaOffsets {
     private OffsetCommitResponseTopic collect(
             RequestContext context,
             OffsetCommitRequestTopic asked,
-            Map<Place, GroupOffset> committed,
+            Map<PartitionRef, GroupOffset> committed,
             List<Item> items) {
         OffsetCommitResponseTopic answers = new OffsetCommitResponseTopic().setName(asked.name());
         asked.partitions()
@@ -110,7 +110,7 @@ public final class KafkaOffsets {
             } else if (topic == null || !topic.has(one.partitionIndex())) {
                 answer.setErrorCode(KafkaErrors.UNKNOWN_TOPIC_OR_PARTITION);
             } else {
-                Place place = new Place(topic.id(), one.partitionIndex());
+                PartitionRef place = new PartitionRef(topic.id(), one.partitionIndex());
                 committed.put(place, offset);
                 items.add(new Item(place, answer));
             }
@@ -131,8 +131,8 @@ public final class KafkaOffsets {
     }
 
     /** Completes with a code for each partition. Does not fail. */
-    private CompletableFuture<Map<Place, Short>> write(
-            RequestContext context, OffsetCommitRequestData request, Map<Place, GroupOffset> committed) {
+    private CompletableFuture<Map<PartitionRef, Short>> write(
+            RequestContext context, OffsetCommitRequestData request, Map<PartitionRef, GroupOffset> committed) {
         Set<String> known = coordinated.storedMembers(request.groupId());
         short refusal = known.isEmpty()
                 ? groups.mayCommit(context, request)
@@ -149,18 +149,18 @@ public final class KafkaOffsets {
                 .exceptionally(failure -> all(committed, KafkaErrors.ofGroup(failure)));
     }
 
-    static Map<Place, Short> all(Map<Place, GroupOffset> places, short error) {
-        Map<Place, Short> errors = new HashMap<>();
+    static Map<PartitionRef, Short> all(Map<PartitionRef, GroupOffset> places, short error) {
+        Map<PartitionRef, Short> errors = new HashMap<>();
         places.keySet().forEach(place -> errors.put(place, error));
         return errors;
     }
 
-    private CompletableFuture<Map<Place, Short>> writeOfMember(
-            RequestContext context, OffsetCommitRequestData request, Map<Place, GroupOffset> committed) {
+    private CompletableFuture<Map<PartitionRef, Short>> writeOfMember(
+            RequestContext context, OffsetCommitRequestData request, Map<PartitionRef, GroupOffset> committed) {
         String group = request.groupId();
         String member = request.memberId();
-        Map<Place, Short> errors = all(committed, KafkaErrors.NONE);
-        Map<Place, GroupOffset> counting = new HashMap<>(committed);
+        Map<PartitionRef, Short> errors = all(committed, KafkaErrors.NONE);
+        Map<PartitionRef, GroupOffset> counting = new HashMap<>(committed);
         // An operator has set these offsets after the member read them.
         counting.keySet().removeIf(place -> members.isRestarting(group, member, place));
         committed.forEach((place, one) -> {

@@ -5,7 +5,7 @@ import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GroupOffset;
-import io.holdfast.protocols.kafka.Place;
+import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.TransactionRef;
 import java.util.Map;
@@ -52,7 +52,7 @@ public final class KafkaStagedOffsets {
             RequestContext context,
             TransactionRef transaction,
             OffsetCommitRequestData commit,
-            Map<Place, GroupOffset> offsets) {
+            Map<PartitionRef, GroupOffset> offsets) {
         Set<String> stored = gateway.groups().storedMembers(commit.groupId());
         boolean namesMember = !commit.memberId().isEmpty() || commit.generationIdOrMemberEpoch() >= 0;
         boolean isClassic = namesMember && stored.isEmpty();
@@ -78,7 +78,7 @@ public final class KafkaStagedOffsets {
             RequestContext context,
             TransactionRef transaction,
             OffsetCommitRequestData commit,
-            Map<Place, GroupOffset> offsets) {
+            Map<PartitionRef, GroupOffset> offsets) {
         String group = commit.groupId();
         String member = commit.memberId();
         if (offsets.values().stream().anyMatch(one -> one.offset() < 0)) {

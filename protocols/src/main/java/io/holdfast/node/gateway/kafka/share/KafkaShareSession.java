@@ -10,7 +10,7 @@ import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayQueues.Queue;
-import io.holdfast.protocols.kafka.Place;
+import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
@@ -64,9 +64,9 @@ final class KafkaShareSession {
     private final GatewayContext gateway;
     private final String group;
     private final String member;
-    private final Map<Place, NavigableMap<Long, ByteString>> leases = new HashMap<>();
-    private final TreeSet<Place> places =
-            new TreeSet<>(Comparator.comparing(Place::topicId).thenComparing(Place::partition));
+    private final Map<PartitionRef, NavigableMap<Long, ByteString>> leases = new HashMap<>();
+    private final TreeSet<PartitionRef> places =
+            new TreeSet<>(Comparator.comparing(PartitionRef::topicId).thenComparing(PartitionRef::partition));
     private int epoch = 1;
     /** Records that are leased afterwards have no consumer. */
     private boolean isClosed;
@@ -101,7 +101,7 @@ final class KafkaShareSession {
     }
 
     /** @throws Refusal if the session has too many partitions */
-    synchronized void add(Place place) {
+    synchronized void add(PartitionRef place) {
         if (places.size() >= PARTITIONS_MAX && !places.contains(place)) {
             throw Refusal.invalid("read at most " + PARTITIONS_MAX + " partitions from one node");
         }
@@ -109,18 +109,19 @@ final class KafkaShareSession {
     }
 
     /** The partitions that the client reads. It names them once, and not in each request. */
-    synchronized List<Place> places() {
+    synchronized List<PartitionRef> places() {
         return List.copyOf(places);
     }
 
-    synchronized void remove(Place place) {
+    synchronized void remove(PartitionRef place) {
         places.remove(place);
     }
 
     /** The shortest lease of the queue groups that the session reads from. */
     synchronized int leaseMs(RequestContext context) {
         long shortest = Long.MAX_VALUE;
-        for (long topicId : places.stream().mapToLong(Place::topicId).distinct().toArray()) {
+        for (long topicId :
+                places.stream().mapToLong(PartitionRef::topicId).distinct().toArray()) {
             Queue queue = gateway.queues().find(context, topicId, group);
             if (queue != null) {
                 shortest = Math.min(shortest, Durations.toMillis(queue.config().getLease()));
@@ -132,7 +133,7 @@ final class KafkaShareSession {
     // ---- acknowledgements
 
     /** Settles records of a partition. Completes with the code of the first failure, or {@link KafkaErrors#NONE}. */
-    CompletableFuture<Short> acknowledge(RequestContext context, Place place, List<Acknowledgement> said) {
+    CompletableFuture<Short> acknowledge(RequestContext context, PartitionRef place, List<Acknowledgement> said) {
         List<Settlement> settlements = new ArrayList<>();
         short error = collect(place, said, settlements);
         return gateway.queues()
@@ -142,7 +143,7 @@ final class KafkaShareSession {
     }
 
     /** Takes the leases out of the session, unless they are renewed. */
-    private synchronized short collect(Place place, List<Acknowledgement> said, List<Settlement> settlements) {
+    private synchronized short collect(PartitionRef place, List<Acknowledgement> said, List<Settlement> settlements) {
         NavigableMap<Long, ByteString> known = leases.getOrDefault(place, new TreeMap<>());
         short error = KafkaErrors.NONE;
         for (Acknowledgement one : said) {
@@ -204,7 +205,7 @@ final class KafkaShareSession {
 
     /** Gives back all records that are still leased. */
     void close() {
-        Map<Place, List<ByteString>> left = new HashMap<>();
+        Map<PartitionRef, List<ByteString>> left = new HashMap<>();
         synchronized (this) {
             isClosed = true;
             leases.forEach((place, tokens) -> left.put(place, List.copyOf(tokens.values())));
@@ -223,12 +224,12 @@ final class KafkaShareSession {
      * @param from partitions that this node leads
      * @param waitMs how long to wait if there are none
      */
-    CompletableFuture<Map<Place, Leased>> lease(
-            RequestContext context, List<Place> from, int recordsMax, int bytesMax, int waitMs) {
+    CompletableFuture<Map<PartitionRef, Leased>> lease(
+            RequestContext context, List<PartitionRef> from, int recordsMax, int bytesMax, int waitMs) {
         Map<TopicView, List<Integer>> partitions = new HashMap<>();
         from.stream()
                 .collect(Collectors.groupingBy(
-                        Place::topicId, Collectors.mapping(Place::partition, Collectors.toList())))
+                        PartitionRef::topicId, Collectors.mapping(PartitionRef::partition, Collectors.toList())))
                 .forEach((topicId, wanted) -> {
                     TopicView topic = gateway.catalog().find(context, topicId);
                     if (topic != null) {
@@ -254,7 +255,7 @@ final class KafkaShareSession {
         CompletableFuture<Void> end = new CompletableFuture<>();
         // Removes itself from the connection in the end, unlike other stages.
         CompletableFuture.anyOf(context.cancelled(), end).thenRun(() -> end.complete(null));
-        List<CompletableFuture<Map<Place, Leased>>> polls = new ArrayList<>();
+        List<CompletableFuture<Map<PartitionRef, Leased>>> polls = new ArrayList<>();
         partitions.forEach((topic, wanted) -> polls.add(gateway.operations()
                 .call(
                         context.until(end),
@@ -272,13 +273,13 @@ final class KafkaShareSession {
         return GrpcFutures.settled(polls)
                 .whenComplete((all, failure) -> end.complete(null))
                 .thenApply(all -> {
-                    Map<Place, Leased> leased = new HashMap<>();
+                    Map<PartitionRef, Leased> leased = new HashMap<>();
                     all.forEach(leased::putAll);
                     return leased;
                 });
     }
 
-    private synchronized Map<Place, Leased> leased(long topicId, List<Delivery> deliveries) {
+    private synchronized Map<PartitionRef, Leased> leased(long topicId, List<Delivery> deliveries) {
         if (isClosed) {
             gateway.queues()
                     .release(
@@ -287,14 +288,14 @@ final class KafkaShareSession {
                             deliveries.stream().map(Delivery::getLeaseToken).toList());
             return Map.of();
         }
-        Map<Place, List<Delivery>> parts = new HashMap<>();
+        Map<PartitionRef, List<Delivery>> parts = new HashMap<>();
         for (Delivery one : deliveries) {
-            Place place = new Place(topicId, one.getRecord().getPartition());
+            PartitionRef place = new PartitionRef(topicId, one.getRecord().getPartition());
             parts.computeIfAbsent(place, key -> new ArrayList<>()).add(one);
             leases.computeIfAbsent(place, key -> new TreeMap<>())
                     .put(one.getRecord().getOffset(), one.getLeaseToken());
         }
-        Map<Place, Leased> leased = new HashMap<>();
+        Map<PartitionRef, Leased> leased = new HashMap<>();
         parts.forEach((place, part) -> {
             part.sort(Comparator.comparing(one -> one.getRecord().getOffset()));
             leased.put(place, new Leased(records(part), part));

@@ -8,7 +8,7 @@ import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.protocols.kafka.Place;
+import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.Delivery;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,11 +79,11 @@ public final class KafkaShares {
         if (found == null || refusal != KafkaErrors.NONE) {
             return CompletableFuture.completedFuture(new ShareFetchResponseData().setErrorCode(refusal));
         }
-        Map<Place, PartitionData> answers = new HashMap<>();
+        Map<PartitionRef, PartitionData> answers = new HashMap<>();
         List<CompletableFuture<Void>> settled = new ArrayList<>();
         request.topics()
                 .forEach(topic -> topic.partitions().forEach(one -> {
-                    Place place = place(topic.topicId(), one.partitionIndex());
+                    PartitionRef place = place(topic.topicId(), one.partitionIndex());
                     if (!ids.of(place.topicId()).equals(topic.topicId())) {
                         throw Refusal.invalid(
                                 "refresh the metadata: topic " + topic.topicId() + " belongs to another cluster");
@@ -124,9 +124,9 @@ public final class KafkaShares {
             RequestContext context,
             KafkaShareSession found,
             ShareFetchRequestData request,
-            Map<Place, PartitionData> answers) {
-        List<Place> led = new ArrayList<>();
-        for (Place place : found.places()) {
+            Map<PartitionRef, PartitionData> answers) {
+        List<PartitionRef> led = new ArrayList<>();
+        for (PartitionRef place : found.places()) {
             short error = error(context, place);
             if (error == KafkaErrors.NONE) {
                 led.add(place);
@@ -148,11 +148,11 @@ public final class KafkaShares {
                 });
     }
 
-    private static Place place(Uuid topic, int partition) {
-        return new Place(topic.getLeastSignificantBits(), partition);
+    private static PartitionRef place(Uuid topic, int partition) {
+        return new PartitionRef(topic.getLeastSignificantBits(), partition);
     }
 
-    private short error(RequestContext context, Place place) {
+    private short error(RequestContext context, PartitionRef place) {
         try {
             return gateway.queues().toPoll(context, place) == null ? KafkaErrors.UNKNOWN_TOPIC_ID : KafkaErrors.NONE;
         } catch (Refusal e) {
@@ -160,7 +160,7 @@ public final class KafkaShares {
         }
     }
 
-    private static PartitionData answer(Place place) {
+    private static PartitionData answer(PartitionRef place) {
         PartitionData answer =
                 new PartitionData().setPartitionIndex(place.partition()).setRecords(MemoryRecords.EMPTY);
         answer.currentLeader().setLeaderId(NO_LEADER).setLeaderEpoch(TopicView.NO_EPOCH);
@@ -185,7 +185,7 @@ public final class KafkaShares {
         return ranges;
     }
 
-    private ShareFetchResponseData response(Map<Place, PartitionData> answers) {
+    private ShareFetchResponseData response(Map<PartitionRef, PartitionData> answers) {
         ShareFetchResponseData response = new ShareFetchResponseData();
         answers.forEach((place, answer) -> {
             Uuid id = ids.of(place.topicId());

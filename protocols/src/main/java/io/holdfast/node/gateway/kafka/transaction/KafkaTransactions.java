@@ -7,7 +7,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.gateway.kafka.wire.Coordinators;
+import io.holdfast.node.gateway.kafka.wire.FindCoordinatorResponses;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
@@ -90,20 +90,21 @@ public final class KafkaTransactions {
                     }
                     short code = KafkaErrors.ofCoordinator(failure, KafkaErrors.COORDINATOR_NOT_AVAILABLE);
                     return atLevel(isSupported(context), refusal, code)
-                            .thenApply(said -> Coordinators.none(said).setErrorMessage(KafkaErrors.message(failure)));
+                            .thenApply(said ->
+                                    FindCoordinatorResponses.none(said).setErrorMessage(KafkaErrors.message(failure)));
                 });
     }
 
     private Coordinator nodeOrThis(@Nullable Integer nodeId) {
         return node(nodeId)
                 .or(() -> node(catalog.nodeId()))
-                .orElseGet(() -> Coordinators.none(KafkaErrors.COORDINATOR_NOT_AVAILABLE));
+                .orElseGet(() -> FindCoordinatorResponses.none(KafkaErrors.COORDINATOR_NOT_AVAILABLE));
     }
 
     private Optional<Coordinator> node(@Nullable Integer nodeId) {
         return catalog.nodes().stream()
                 .filter(node -> Objects.equals(nodeId, node.id()) && !node.isDown())
-                .map(Coordinators::at)
+                .map(FindCoordinatorResponses::at)
                 .filter(found -> found.errorCode() == KafkaErrors.NONE)
                 .findAny();
     }

@@ -95,8 +95,8 @@ public record PublishProperties(
                 default -> addUserProperty(user, header.name(), value);
             }
         }
-        long expiresMs = PublishMarks.expiresMs(record);
-        long secondsLeft = expiresMs == PublishMarks.NEVER
+        long expiresMs = PublishHeaders.expiresMs(record);
+        long secondsLeft = expiresMs == PublishHeaders.NEVER
                 ? 0
                 : Math.max(1, Math.min(SessionRequest.NEVER, (expiresMs - nowMs + 999) / 1_000));
         return new PublishProperties(payloadFormat, secondsLeft, contentType, correlation, user);

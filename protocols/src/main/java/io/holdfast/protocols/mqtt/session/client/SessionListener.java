@@ -2,8 +2,8 @@ package io.holdfast.protocols.mqtt.session.client;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.live.SubscriberBacklog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -18,14 +18,14 @@ public interface SessionListener {
      *
      * @return false if the connection has closed, or the message is larger than the client accepts. No acknowledgement follows then
      */
-    boolean deliverLive(Delivery delivery);
+    boolean deliverLive(ClientDelivery delivery);
 
     /**
      * Sends a message of any QoS, and never drops it. The caller waits for {@link #whenRoom} after a few.
      *
      * @return false if the message is larger than the client accepts. It then counts as acknowledged
      */
-    boolean deliver(Delivery delivery);
+    boolean deliver(ClientDelivery delivery);
 
     /** The second step of {@link Qos#EXACTLY_ONCE}: the message with this packet id is never sent again. */
     void release(int packetId);
@@ -33,7 +33,7 @@ public interface SessionListener {
     /** Completes when few bytes of {@link #deliver} wait for the client, or the connection has closed. */
     CompletableFuture<Void> whenRoom();
 
-    Backlog backlog();
+    SubscriberBacklog backlog();
 
     ConsumerConnection connection();
 
@@ -41,10 +41,10 @@ public interface SessionListener {
     List<LiveMessage> status();
 
     /** The connection tells its client, closes, and then closes the session. Only the first call counts. */
-    void end(Ending why, String message);
+    void end(DisconnectReason why, String message);
 
     /** A message at {@link Qos#AT_MOST_ONCE} has no answer, so only the end of the connection can report that it was refused. */
     default void notStored(Refusal why) {
-        end(Ending.UNAVAILABLE, "a message was not stored: " + why.message());
+        end(DisconnectReason.UNAVAILABLE, "a message was not stored: " + why.message());
     }
 }

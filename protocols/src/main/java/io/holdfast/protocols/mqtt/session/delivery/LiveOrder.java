@@ -1,8 +1,8 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.node.subject.live.LogPlace;
-import io.holdfast.protocols.mqtt.session.client.Delivery;
+import io.holdfast.node.subject.live.RecordLocation;
+import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
 import io.holdfast.protocols.mqtt.session.client.SessionListener;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
@@ -34,13 +34,13 @@ final class LiveOrder {
     private final Runnable onHolding;
 
     /** The last stored message of each subject, until the client has it. Guarded by this object, like all that follows. */
-    private final Map<Subject, LogPlace> lastStored = new HashMap<>(0);
+    private final Map<Subject, RecordLocation> lastStored = new HashMap<>(0);
 
     private final Set<Held> held = new LinkedHashSet<>(0);
     private final Map<Subject, Deque<Held>> heldBySubject = new HashMap<>(0);
 
     /** In each partition, the last unsent record that may have any subject. Held messages share it, so each change replaces it. */
-    private Map<GroupId, LogPlace> lastOfAny = Map.of();
+    private Map<GroupId, RecordLocation> lastOfAny = Map.of();
 
     /** It has no places and no messages, so a message needs no lock. */
     private volatile boolean isEmpty = true;
@@ -49,12 +49,16 @@ final class LiveOrder {
     private volatile long firstScan = 1;
 
     private static final class Held {
-        final Delivery delivery;
-        final @Nullable LogPlace after;
-        final Map<GroupId, LogPlace> afterAny;
+        final ClientDelivery delivery;
+        final @Nullable RecordLocation after;
+        final Map<GroupId, RecordLocation> afterAny;
         long scan;
 
-        Held(Delivery delivery, long scan, @Nullable LogPlace after, Map<GroupId, LogPlace> afterAny) {
+        Held(
+                ClientDelivery delivery,
+                long scan,
+                @Nullable RecordLocation after,
+                Map<GroupId, RecordLocation> afterAny) {
             this.delivery = delivery;
             this.scan = scan;
             this.after = after;
@@ -85,7 +89,7 @@ final class LiveOrder {
     }
 
     /** Later messages of the subject wait for this record. */
-    synchronized void expect(Subject subject, LogPlace place) {
+    synchronized void expect(Subject subject, RecordLocation place) {
         if (lastStored.size() == SUBJECTS_MAX && !lastStored.containsKey(subject)) {
             expectAny(lastStored.values());
             lastStored.clear();
@@ -95,33 +99,33 @@ final class LiveOrder {
     }
 
     /** Later messages of all subjects wait for these records. */
-    synchronized void expectAny(Collection<LogPlace> places) {
-        Map<GroupId, LogPlace> merged = new HashMap<>(lastOfAny);
+    synchronized void expectAny(Collection<RecordLocation> places) {
+        Map<GroupId, RecordLocation> merged = new HashMap<>(lastOfAny);
         places.forEach(place -> merged.merge(partition(place), place, LiveOrder::later));
         lastOfAny = merged;
         isEmpty = false;
     }
 
-    private static LogPlace later(LogPlace known, LogPlace added) {
+    private static RecordLocation later(RecordLocation known, RecordLocation added) {
         return isBefore(added, known) ? known : added;
     }
 
-    private static boolean isBefore(LogPlace one, LogPlace other) {
+    private static boolean isBefore(RecordLocation one, RecordLocation other) {
         return one.topicId() == other.topicId()
                 && one.partition() == other.partition()
                 && one.offset() < other.offset();
     }
 
-    private static GroupId partition(LogPlace place) {
+    private static GroupId partition(RecordLocation place) {
         return GroupId.ofPartition(place.topicId(), place.partition());
     }
 
     /** Sends a message now or later. The result is that of {@link SessionListener#deliverLive}. */
-    boolean send(Delivery delivery, Match match) {
+    boolean send(ClientDelivery delivery, SubscriptionMatch match) {
         return isEmpty && match.scan() < firstScan ? listener.deliverLive(delivery) : sendOrHold(delivery, match);
     }
 
-    private synchronized boolean sendOrHold(Delivery delivery, Match match) {
+    private synchronized boolean sendOrHold(ClientDelivery delivery, SubscriptionMatch match) {
         Held one = new Held(
                 delivery,
                 match.scan(),
@@ -143,7 +147,7 @@ final class LiveOrder {
         return true;
     }
 
-    private boolean isDue(Held one, Predicate<LogPlace> isSent) {
+    private boolean isDue(Held one, Predicate<RecordLocation> isSent) {
         return one.scan < firstScan
                 && (one.after == null || isSent.test(one.after))
                 && one.afterAny.values().stream().allMatch(isSent);
@@ -154,7 +158,7 @@ final class LiveOrder {
     }
 
     /** The client gets a record of the log next. Sends the messages that are older. */
-    synchronized void releaseBefore(Subject subject, LogPlace next) {
+    synchronized void releaseBefore(Subject subject, RecordLocation next) {
         if (held.isEmpty()) {
             return;
         }
@@ -169,7 +173,7 @@ final class LiveOrder {
     }
 
     /** Sends the first messages, as far as they are due. */
-    synchronized void release(Predicate<LogPlace> isSent) {
+    synchronized void release(Predicate<RecordLocation> isSent) {
         releaseWhile(held, one -> isDue(one, isSent));
         lastStored.values().removeIf(isSent);
         if (lastOfAny.values().stream().anyMatch(isSent)) {
@@ -180,7 +184,7 @@ final class LiveOrder {
     }
 
     /** Sends all messages that are due, so that one subject does not hold up the others. */
-    synchronized void releaseEachSubject(Predicate<LogPlace> isSent) {
+    synchronized void releaseEachSubject(Predicate<RecordLocation> isSent) {
         for (Held one : List.copyOf(held)) {
             if (one.equals(ofSubject(one).peek()) && isDue(one, isSent)) {
                 deliver(one);

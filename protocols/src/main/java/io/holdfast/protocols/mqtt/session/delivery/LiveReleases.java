@@ -1,6 +1,6 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
-import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.subject.Subject;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,14 +20,14 @@ final class LiveReleases {
 
     final LiveOrder order;
 
-    private final Resources resources;
-    private final Client client;
-    private final Supplies supplies;
-    private final Outflow outflow;
+    private final DeliveryContext resources;
+    private final SessionConnection client;
+    private final MessageSources supplies;
+    private final QosSender outflow;
     private int holdingTicks;
     private boolean isTimerSet;
 
-    LiveReleases(Resources resources, Client client, Supplies supplies, Outflow outflow) {
+    LiveReleases(DeliveryContext resources, SessionConnection client, MessageSources supplies, QosSender outflow) {
         this.resources = resources;
         this.client = client;
         this.supplies = supplies;
@@ -50,12 +50,12 @@ final class LiveReleases {
                 .logs()
                 .ends(topicId)
                 .thenAccept(ends -> order.expectAny(IntStream.range(0, ends.size())
-                        .mapToObj(partition -> new LogPlace(topicId, partition, ends.get(partition) - 1))
+                        .mapToObj(partition -> new RecordLocation(topicId, partition, ends.get(partition) - 1))
                         .toList()));
     }
 
     /** The client gets a record of the log next. The retained messages of the same batch have come before it. */
-    void releaseBefore(Subject subject, LogPlace next) {
+    void releaseBefore(Subject subject, RecordLocation next) {
         order.scannedUntil(supplies.retained.firstUnfinished());
         order.releaseBefore(subject, next);
     }

@@ -4,8 +4,8 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.LogPlace;
-import io.holdfast.protocols.mqtt.session.client.PublishMarks;
+import io.holdfast.node.subject.live.RecordLocation;
+import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
@@ -24,7 +24,7 @@ record LoggedMessage(LiveMessage message, long topicId, int partition, long offs
     static LoggedMessage of(TopicRow topic, Subject subject, StoredRecord stored) {
         return new LoggedMessage(
                 message(topic.getName(), subject, stored.getRecord())
-                        .at(new LogPlace(topic.getTopicId(), stored.getPartition(), stored.getOffset())),
+                        .at(new RecordLocation(topic.getTopicId(), stored.getPartition(), stored.getOffset())),
                 topic.getTopicId(),
                 stored.getPartition(),
                 stored.getOffset(),
@@ -48,7 +48,7 @@ record LoggedMessage(LiveMessage message, long topicId, int partition, long offs
 
     /** The QoS of a stored message. A record of another protocol has the QoS of its subscription. */
     static Qos qos(LogRecord record) {
-        Qos published = PublishMarks.qos(record);
+        Qos published = PublishHeaders.qos(record);
         return published == null ? Qos.EXACTLY_ONCE : published;
     }
 
@@ -57,8 +57,8 @@ record LoggedMessage(LiveMessage message, long topicId, int partition, long offs
         return qos(message.record()) == Qos.AT_MOST_ONCE;
     }
 
-    LogPlace place() {
-        return new LogPlace(topicId, partition, offset);
+    RecordLocation place() {
+        return new RecordLocation(topicId, partition, offset);
     }
 
     long bytes() {

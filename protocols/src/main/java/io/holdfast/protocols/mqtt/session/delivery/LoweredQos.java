@@ -18,15 +18,15 @@ public record LoweredQos(Qos former, Map<Long, List<Long>> ends, boolean isStore
     public static @Nullable LoweredQos of(StoredSubscription stored, Map<Long, List<Long>> positions) {
         boolean isOwed = stored.getLoweredAtList().stream()
                 .anyMatch(end -> positions.containsKey(end.getTopicId())
-                        && Offsets.isBehind(positions.get(end.getTopicId()), end.getOffsetsList()));
+                        && SessionOffsets.isBehind(positions.get(end.getTopicId()), end.getOffsetsList()));
         return isOwed
-                ? new LoweredQos(Qos.of(stored.getFormerQos()), Offsets.of(stored.getLoweredAtList()), true)
+                ? new LoweredQos(Qos.of(stored.getFormerQos()), SessionOffsets.of(stored.getLoweredAtList()), true)
                 : null;
     }
 
     void addTo(StoredSubscription.Builder stored) {
         if (isStored) {
-            stored.setFormerQos(former.level()).addAllLoweredAt(Offsets.toStored(ends));
+            stored.setFormerQos(former.level()).addAllLoweredAt(SessionOffsets.toStored(ends));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
-import io.holdfast.node.log.follow.Turns;
+import io.holdfast.node.log.follow.ConcurrencyLimit;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages.Page;
@@ -15,14 +15,14 @@ final class RetainedReads {
     private static final int READS_MAX = 16;
 
     private final RetainedMessages retained;
-    private final Turns turns;
+    private final ConcurrencyLimit turns;
 
     RetainedReads(RetainedMessages retained, Executor executor) {
         this.retained = retained;
-        turns = new Turns(READS_MAX, executor);
+        turns = new ConcurrencyLimit(READS_MAX, executor);
     }
 
-    RetainedScans.Source of(ReadAhead session) {
+    RetainedScans.Source of(SessionReadAhead session) {
         return (filters, after, messagesMax) -> session.read(
                         () -> turns.run(() -> retained.read(filters, after, messagesMax)),
                         RetainedReads::contents,

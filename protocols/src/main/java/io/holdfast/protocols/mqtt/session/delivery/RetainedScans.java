@@ -4,9 +4,9 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
-import io.holdfast.protocols.mqtt.session.client.PublishMarks;
+import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
@@ -38,19 +38,19 @@ final class RetainedScans {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Source retained;
-    private final ReadAhead readAhead;
+    private final SessionReadAhead readAhead;
     private final Executor thread;
     private final Timer timer;
     private final Runnable hasMessages;
 
     /** In the order of their numbers. */
-    private final Map<Subscribed, Scan> scans = new LinkedHashMap<>(0);
+    private final Map<ActiveSubscription, Scan> scans = new LinkedHashMap<>(0);
 
     /** Subjects of which the client gets newer messages, each with the number of the newest scan at that time. */
     private final Map<Subject, Long> newer = new ConcurrentHashMap<>(0);
 
     /** The last retained message of each subject that was stored during the scans. */
-    private final Map<Subject, LogPlace> logged = new ConcurrentHashMap<>(0);
+    private final Map<Subject, RecordLocation> logged = new ConcurrentHashMap<>(0);
 
     /** The number of the newest scan; 0 while there is none. */
     private volatile long newest;
@@ -74,12 +74,12 @@ final class RetainedScans {
 
     /** See {@link RetainedMessages#read}. */
     interface Source {
-        CompletableFuture<ReadAhead.Page<RetainedMessages.Page>> read(
+        CompletableFuture<SessionReadAhead.Page<RetainedMessages.Page>> read(
                 List<SubjectFilter> filters, @Nullable Subject after, int messagesMax);
     }
 
     private static final class Scan {
-        final Subscribed subscribed;
+        final ActiveSubscription subscribed;
         final long number;
         final Deque<RetainedMessages.Retained> page = new ArrayDeque<>(0);
 
@@ -94,7 +94,7 @@ final class RetainedScans {
         boolean mayRead;
         boolean hasLastPage;
 
-        Scan(Subscribed subscribed, long number, @Nullable Subject after) {
+        Scan(ActiveSubscription subscribed, long number, @Nullable Subject after) {
             this.subscribed = subscribed;
             this.number = number;
             this.after = after;
@@ -102,7 +102,7 @@ final class RetainedScans {
         }
     }
 
-    RetainedScans(Source retained, ReadAhead readAhead, Executor thread, Timer timer, Runnable hasMessages) {
+    RetainedScans(Source retained, SessionReadAhead readAhead, Executor thread, Timer timer, Runnable hasMessages) {
         this.retained = retained;
         this.readAhead = readAhead;
         this.thread = thread;
@@ -111,7 +111,7 @@ final class RetainedScans {
     }
 
     /** Continues the scans that {@link #addTo} has stored. */
-    void resume(Collection<Subscribed> subscriptions, DeliveryProgress progress) {
+    void resume(Collection<ActiveSubscription> subscriptions, DeliveryProgress progress) {
         Map<String, Subject> afters = new HashMap<>();
         Set<String> named = new HashSet<>();
         for (RetainedScan scan : progress.getScansList()) {
@@ -131,13 +131,13 @@ final class RetainedScans {
     }
 
     /** Replaces the scan of the subscription. The new one begins when the result runs. */
-    Runnable add(Subscribed subscribed, @Nullable Subject after) {
+    Runnable add(ActiveSubscription subscribed, @Nullable Subject after) {
         remove(subscribed);
         subscribed.scan = ++lastNumber;
         return enqueue(subscribed, after);
     }
 
-    private Runnable enqueue(Subscribed subscribed, @Nullable Subject after) {
+    private Runnable enqueue(ActiveSubscription subscribed, @Nullable Subject after) {
         Scan scan = new Scan(subscribed, subscribed.scan, after);
         newest = scan.number;
         scans.put(subscribed, scan);
@@ -152,7 +152,7 @@ final class RetainedScans {
         return scans.isEmpty() ? null : scans.values().iterator().next();
     }
 
-    void remove(Subscribed subscribed) {
+    void remove(ActiveSubscription subscribed) {
         Scan removed = scans.remove(subscribed);
         passed(removed == null ? 0 : removed.page.size());
         if (scans.isEmpty()) {
@@ -176,14 +176,14 @@ final class RetainedScans {
 
     /** The client gets a new message. If that is retained, the client gets all later values too, and needs none from the scans. Any thread. */
     void sent(LiveMessage message) {
-        if (newest != 0 && PublishMarks.isRetained(message.record())) {
+        if (newest != 0 && PublishHeaders.isRetained(message.record())) {
             skip(message.subject());
         }
     }
 
     /** As {@link #sent}, for a message that the client may get from the log. Any thread. */
-    void stored(LiveMessage message, LogPlace place) {
-        if (newest != 0 && PublishMarks.isRetained(message.record()) && logged.size() < NEWER_MAX) {
+    void stored(LiveMessage message, RecordLocation place) {
+        if (newest != 0 && PublishHeaders.isRetained(message.record()) && logged.size() < NEWER_MAX) {
             logged.put(message.subject(), place);
         }
     }
@@ -205,15 +205,17 @@ final class RetainedScans {
 
     /** Null if there is none now; unless it is empty, {@code hasMessages} runs when there may be. */
     @Nullable
-    Outgoing poll(Predicate<LogPlace> isUnread) {
+    OutgoingMessage poll(Predicate<RecordLocation> isUnread) {
         for (Scan scan = first(); scan != null; scan = first()) {
             RetainedMessages.Retained next = scan.page.poll();
             if (next != null) {
                 scan.after = next.subject();
                 passed(1);
                 if (!isReplaced(scan, next.subject(), isUnread)) {
-                    return Outgoing.of(
-                            message(next), Match.of(scan.subscribed), new Outgoing.IsRetained(next.subject()));
+                    return OutgoingMessage.of(
+                            message(next),
+                            SubscriptionMatch.of(scan.subscribed),
+                            new OutgoingMessage.IsRetained(next.subject()));
                 }
             } else if (scan.hasLastPage) {
                 remove(scan.subscribed);
@@ -227,11 +229,11 @@ final class RetainedScans {
         return null;
     }
 
-    private boolean isReplaced(Scan scan, Subject subject, Predicate<LogPlace> isUnread) {
-        LogPlace place = logged.get(subject);
+    private boolean isReplaced(Scan scan, Subject subject, Predicate<RecordLocation> isUnread) {
+        RecordLocation place = logged.get(subject);
         return newer.getOrDefault(subject, 0L) >= scan.number
                 || (place != null
-                        && Subscribed.readsLogs(scan.subscribed.options)
+                        && ActiveSubscription.readsLogs(scan.subscribed.options)
                         && !scan.subscribed.beginsAfter(place)
                         && isUnread.test(place));
     }
@@ -285,9 +287,9 @@ final class RetainedScans {
     }
 
     /** The message that is retained now. */
-    CompletableFuture<ReadAhead.Page<Optional<LiveMessage>>> find(Subject subject) {
+    CompletableFuture<SessionReadAhead.Page<Optional<LiveMessage>>> find(Subject subject) {
         return retained.read(List.of(SubjectFilter.of(subject)), null, 1)
-                .thenApply(page -> new ReadAhead.Page<>(
+                .thenApply(page -> new SessionReadAhead.Page<>(
                         page.content().messages().stream().findFirst().map(RetainedScans::message), page.memory()));
     }
 
@@ -303,7 +305,7 @@ final class RetainedScans {
     }
 
     /** @param ofFirstPage their scans are stored by name. The other subscriptions store the numbers of theirs */
-    void addTo(DeliveryProgress.Builder progress, List<Subscribed> ofFirstPage) {
+    void addTo(DeliveryProgress.Builder progress, List<ActiveSubscription> ofFirstPage) {
         Scan first = first();
         if (first == null) {
             return;

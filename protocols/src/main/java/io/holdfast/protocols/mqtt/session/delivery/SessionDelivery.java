@@ -10,9 +10,9 @@ import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.OpenCall;
-import io.holdfast.protocols.mqtt.session.client.Answer;
+import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
+import io.holdfast.protocols.mqtt.session.client.DeliveryAck;
 import io.holdfast.protocols.mqtt.session.client.Qos;
-import io.holdfast.protocols.mqtt.session.client.Subscription;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
@@ -40,17 +40,17 @@ public final class SessionDelivery implements OpenCall {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
     private static final Runnable NOTHING = () -> {};
 
-    private final Resources resources;
-    private final Client client;
+    private final DeliveryContext resources;
+    private final SessionConnection client;
     private final Consumer<SessionDelivery> onClosed;
     private final SubscriptionTable table = new SubscriptionTable();
-    private final Flights flights;
-    private final Supplies supplies;
-    private final Outflow outflow;
-    private final LiveFlow live;
+    private final InFlightPackets flights;
+    private final MessageSources supplies;
+    private final QosSender outflow;
+    private final LiveSender live;
     private final LiveReleases releases;
-    private final StatusFlow status;
-    private final Saves saves;
+    private final SysSender status;
+    private final ProgressWriter saves;
     private final boolean isPersistent;
 
     /** Subscriptions change in the order of the calls. It never fails. */
@@ -64,31 +64,31 @@ public final class SessionDelivery implements OpenCall {
 
     private boolean isClosed;
 
-    private record Wanted(Subscription options, CompletableFuture<Map<Long, List<Long>>> ends) {}
+    private record Wanted(ClientSubscription options, CompletableFuture<Map<Long, List<Long>>> ends) {}
 
-    private record Entered(Subscribed subscribed, boolean isNew, boolean getsRetained) {}
+    private record Entered(ActiveSubscription subscribed, boolean isNew, boolean getsRetained) {}
 
     SessionDelivery(
-            Resources resources,
-            Client client,
-            Deliveries.Stored stored,
+            DeliveryContext resources,
+            SessionConnection client,
+            SessionDeliveries.Stored stored,
             int receiveMax,
             Consumer<SessionDelivery> onClosed) {
         this.resources = resources;
         this.client = client;
         this.onClosed = onClosed;
         isPersistent = stored.isPersistent();
-        flights = new Flights(receiveMax, stored.progress());
-        supplies = new Supplies(resources, client, table, receiveMax, this::proceed);
-        saves = new Saves(client, stored, table, this::progress);
-        outflow = new Outflow(
+        flights = new InFlightPackets(receiveMax, stored.progress());
+        supplies = new MessageSources(resources, client, table, receiveMax, this::proceed);
+        saves = new ProgressWriter(client, stored, table, this::progress);
+        outflow = new QosSender(
                 client.listener(),
                 flights,
-                new OutflowSession(resources, client, supplies, saves, this::releases),
+                new QosSenderSession(resources, client, supplies, saves, this::releases),
                 resources.logs().timer());
-        status = new StatusFlow(client.listener(), table);
+        status = new SysSender(client.listener(), table);
         releases = new LiveReleases(resources, client, supplies, outflow);
-        live = new LiveFlow(client, table, supplies.log::follows, supplies.retained, releases.order);
+        live = new LiveSender(client, table, supplies.log::follows, supplies.retained, releases.order);
     }
 
     private LiveReleases releases() {
@@ -100,12 +100,12 @@ public final class SessionDelivery implements OpenCall {
     }
 
     /** Takes up the stored subscriptions. Old metadata would make it forget its positions in new homes. */
-    CompletableFuture<Void> resume(Deliveries.Stored stored) {
+    CompletableFuture<Void> resume(SessionDeliveries.Stored stored) {
         if (stored.subscriptions().isEmpty() && stored.progress().getFlightsCount() == 0) {
             isResumed = true;
             return DONE;
         }
-        Map<Long, List<Long>> positions = Offsets.of(stored.progress().getPositionsList());
+        Map<Long, List<Long>> positions = SessionOffsets.of(stored.progress().getPositionsList());
         CompletableFuture<Void> restored = resources.currentMetadata();
         // A task for each page leaves the thread to other connections in between.
         for (Map.Entry<Integer, StoredSubscriptions> page :
@@ -117,7 +117,7 @@ public final class SessionDelivery implements OpenCall {
 
     private void restore(int page, StoredSubscriptions subscriptions, Map<Long, List<Long>> positions) {
         for (StoredSubscription stored : subscriptions.getSubscriptionsList()) {
-            Subscribed subscribed = Subscribed.of(stored);
+            ActiveSubscription subscribed = ActiveSubscription.of(stored);
             subscribed.page = page;
             subscribed.lowered = LoweredQos.of(stored, positions);
             subscribed.reached(positions);
@@ -138,7 +138,7 @@ public final class SessionDelivery implements OpenCall {
 
     private CompletableFuture<Void> continueAt(DeliveryProgress progress) {
         hasWork = true; // before the metadata are read, so that no change is missed
-        supplies.log.follow(Offsets.of(progress.getPositionsList()));
+        supplies.log.follow(SessionOffsets.of(progress.getPositionsList()));
         supplies.retained.resume(table.all(), progress);
         isResumed = true;
         table.all().forEach(subscribed -> {
@@ -166,7 +166,7 @@ public final class SessionDelivery implements OpenCall {
     }
 
     /** The QoS that a subscription gets. A queue group cannot tie a message to one session, as QoS 2 would need. */
-    public static Qos granted(Subscription subscription) {
+    public static Qos granted(ClientSubscription subscription) {
         return subscription.group() == null
                 ? subscription.qos()
                 : subscription.qos().atMost(Qos.AT_LEAST_ONCE);
@@ -176,7 +176,7 @@ public final class SessionDelivery implements OpenCall {
      * Each result completes when its subscription is stored, and gets each message that is published from then on. The caller answers its
      * client, and then runs the results on its thread, which sends the retained messages.
      */
-    public List<CompletableFuture<Runnable>> subscribe(List<Subscription> subscriptions) {
+    public List<CompletableFuture<Runnable>> subscribe(List<ClientSubscription> subscriptions) {
         List<Wanted> wanted = subscriptions.stream()
                 .map(SessionDelivery::withGrantedQos)
                 .map(options -> new Wanted(options, ends(options)))
@@ -188,8 +188,8 @@ public final class SessionDelivery implements OpenCall {
                 .toList();
     }
 
-    private static Subscription withGrantedQos(Subscription wanted) {
-        return new Subscription(
+    private static ClientSubscription withGrantedQos(ClientSubscription wanted) {
+        return new ClientSubscription(
                 wanted.name(),
                 wanted.filters(),
                 wanted.group(),
@@ -205,8 +205,10 @@ public final class SessionDelivery implements OpenCall {
     }
 
     /** Where the subscription begins in the logs, or where its QoS changes. */
-    private CompletableFuture<Map<Long, List<Long>>> ends(Subscription options) {
-        if (options.group() == null && !Subscribed.readsLogs(options) && !readsLogs(table.get(options.name()))) {
+    private CompletableFuture<Map<Long, List<Long>>> ends(ClientSubscription options) {
+        if (options.group() == null
+                && !ActiveSubscription.readsLogs(options)
+                && !readsLogs(table.get(options.name()))) {
             return CompletableFuture.completedFuture(Map.of());
         }
         FollowedTopics topics = new FollowedTopics(
@@ -250,7 +252,7 @@ public final class SessionDelivery implements OpenCall {
     private List<CompletableFuture<Runnable>> install(List<Wanted> wanted) {
         hasWork = true;
         boolean concernsLogs = wanted.stream()
-                .anyMatch(one -> Subscribed.readsLogs(one.options) || readsLogs(table.get(one.options.name())));
+                .anyMatch(one -> ActiveSubscription.readsLogs(one.options) || readsLogs(table.get(one.options.name())));
         if (concernsLogs) {
             supplies.log.update(); // the older subscriptions begin earlier in a new home
         }
@@ -270,14 +272,15 @@ public final class SessionDelivery implements OpenCall {
                 .toList();
     }
 
-    private static boolean readsLogs(@Nullable Subscribed subscribed) {
+    private static boolean readsLogs(@Nullable ActiveSubscription subscribed) {
         return subscribed != null && subscribed.readsLogs();
     }
 
     /** @param starts gets the offsets at which the subscription begins to read logs */
-    private Entered enter(Subscription options, Map<Long, List<Long>> ends, Map<Long, List<Long>> starts) {
-        Subscribed known = table.get(options.name());
-        Subscribed subscribed = known == null ? new Subscribed(options, System.currentTimeMillis()) : known;
+    private Entered enter(ClientSubscription options, Map<Long, List<Long>> ends, Map<Long, List<Long>> starts) {
+        ActiveSubscription known = table.get(options.name());
+        ActiveSubscription subscribed =
+                known == null ? new ActiveSubscription(options, System.currentTimeMillis()) : known;
         if (known == null) {
             if (subscribed.isShared()) { // it gets queue groups
                 resources
@@ -293,12 +296,12 @@ public final class SessionDelivery implements OpenCall {
             subscribed.page = table.pageFor(options, resources.image().supports(FeatureLevel.THIRD));
             add(subscribed, true);
         }
-        if (Subscribed.readsLogs(options) && !readsLogs(known)) {
+        if (ActiveSubscription.readsLogs(options) && !readsLogs(known)) {
             subscribed.sinceMs = System.currentTimeMillis();
             subscribed.starts = ends;
             ends.forEach(starts::putIfAbsent);
             supplies.log.subscribe(subscribed);
-        } else if (!Subscribed.readsLogs(options) && Subscribed.readsLogs(subscribed.options)) {
+        } else if (!ActiveSubscription.readsLogs(options) && ActiveSubscription.readsLogs(subscribed.options)) {
             subscribed.lowered = new LoweredQos(
                     subscribed.options.qos(), ends, resources.image().supports(FeatureLevel.THIRD));
         }
@@ -308,7 +311,7 @@ public final class SessionDelivery implements OpenCall {
     }
 
     private CompletableFuture<Runnable> activate(Entered entered, CompletableFuture<Void> ready) {
-        Subscribed subscribed = entered.subscribed;
+        ActiveSubscription subscribed = entered.subscribed;
         Runnable sendRetained = entered.getsRetained ? prepareRetained(subscribed) : NOTHING;
         subscribed.isActive = true;
         return CompletableFuture.allOf(entered.isNew ? joinShare(subscribed) : DONE, ready)
@@ -318,7 +321,7 @@ public final class SessionDelivery implements OpenCall {
                 });
     }
 
-    private Runnable prepareRetained(Subscribed subscribed) {
+    private Runnable prepareRetained(ActiveSubscription subscribed) {
         Runnable scan = supplies.retained.add(subscribed, null);
         return () -> {
             status.sendRetained(subscribed);
@@ -326,7 +329,7 @@ public final class SessionDelivery implements OpenCall {
         };
     }
 
-    private static boolean getsRetained(Subscription options, boolean isNew) {
+    private static boolean getsRetained(ClientSubscription options, boolean isNew) {
         return options.group() == null
                 && switch (options.sendRetained()) {
                     case ALWAYS -> true;
@@ -335,7 +338,7 @@ public final class SessionDelivery implements OpenCall {
                 };
     }
 
-    private void add(Subscribed subscribed, boolean isNew) {
+    private void add(ActiveSubscription subscribed, boolean isNew) {
         live.subscribe(subscribed);
         if (subscribed.isShared()) {
             subscribed.members = subscribed.filters.stream()
@@ -347,7 +350,7 @@ public final class SessionDelivery implements OpenCall {
     }
 
     /** A failure removes the subscription again. */
-    private CompletableFuture<Void> joinShare(Subscribed subscribed) {
+    private CompletableFuture<Void> joinShare(ActiveSubscription subscribed) {
         if (!subscribed.isShared()) {
             return DONE;
         }
@@ -374,7 +377,7 @@ public final class SessionDelivery implements OpenCall {
         List<Boolean> existed = new ArrayList<>();
         boolean concernsLogs = false;
         for (String name : names) {
-            Subscribed subscribed = table.get(name);
+            ActiveSubscription subscribed = table.get(name);
             existed.add(subscribed != null);
             if (subscribed != null) {
                 if (readsLogs(subscribed)) {
@@ -394,12 +397,12 @@ public final class SessionDelivery implements OpenCall {
     }
 
     /**
-     * Takes the client's answer to a delivery. {@link SessionListener#release} follows {@link Answer#RECEIVED}.
+     * Takes the client's answer to a delivery. {@link SessionListener#release} follows {@link DeliveryAck#RECEIVED}.
      *
      * @return false if no delivery has this packet id; the answer then has no effect
      * @throws Refusal INVALID_REQUEST if the answer does not fit the QoS or the step of the delivery
      */
-    public boolean answered(int packetId, Answer answer) {
+    public boolean answered(int packetId, DeliveryAck answer) {
         return !isClosed && outflow.answered(packetId, answer);
     }
 
@@ -409,7 +412,8 @@ public final class SessionDelivery implements OpenCall {
 
     private DeliveryProgress progress() {
         Map<Long, List<Long>> positions = supplies.log.positions();
-        DeliveryProgress.Builder progress = DeliveryProgress.newBuilder().addAllPositions(Offsets.toStored(positions));
+        DeliveryProgress.Builder progress =
+                DeliveryProgress.newBuilder().addAllPositions(SessionOffsets.toStored(positions));
         flights.addTo(progress);
         supplies.retained.addTo(progress, table.pages.of(0));
         return progress.build();
@@ -460,7 +464,8 @@ public final class SessionDelivery implements OpenCall {
                                 .addAllFilters(log.filters().stream()
                                         .map(Object::toString)
                                         .toList())
-                                .addAllPositions(Offsets.toStored(Maps.filterKeys(log.positions(), goals::containsKey)))
+                                .addAllPositions(
+                                        SessionOffsets.toStored(Maps.filterKeys(log.positions(), goals::containsKey)))
                                 .build()),
                 client.thread());
     }
@@ -482,7 +487,7 @@ public final class SessionDelivery implements OpenCall {
         }
         isClosed = true;
         onClosed.accept(this);
-        table.all().forEach(Subscribed::close);
+        table.all().forEach(ActiveSubscription::close);
         supplies.stop();
         outflow.stop();
         return isResumed ? saves.save().exceptionally(failure -> null) : DONE;

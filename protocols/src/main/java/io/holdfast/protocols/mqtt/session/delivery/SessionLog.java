@@ -6,9 +6,9 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.follow.Follower;
+import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.node.subject.service.HomeOrder;
 import io.holdfast.node.subject.service.HomeSubjects;
 import io.holdfast.subject.SubjectFilter;
@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     private static final int READS_MAX = 4;
 
-    private final Resources resources;
-    private final Client client;
+    private final DeliveryContext resources;
+    private final SessionConnection client;
     private final Runnable hasMessages;
     private final TailReaders.Reader reader = new TailReaders.Reader();
-    private final Follower follower;
-    private final ReadAhead readAhead;
+    private final LogFollower follower;
+    private final SessionReadAhead readAhead;
     private final HomeOrder order;
 
     /** By the id of the topic. */
@@ -77,14 +77,14 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     private boolean isWanted;
     private boolean isStopped;
 
-    SessionLog(Resources resources, Client client, ReadAhead readAhead, Runnable hasMessages) {
+    SessionLog(DeliveryContext resources, SessionConnection client, SessionReadAhead readAhead, Runnable hasMessages) {
         this.resources = resources;
         this.client = client;
         this.hasMessages = hasMessages;
         this.readAhead = readAhead;
         homes = resources.image().homes();
         order = new HomeOrder(this, client.thread(), resources.logs().timer());
-        follower = new Follower(
+        follower = new LogFollower(
                 READS_MAX,
                 () -> isWanted,
                 client::fail,
@@ -99,7 +99,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     }
 
     /** Call {@link #follow} after the last of some changes. */
-    void subscribe(Subscribed added) {
+    void subscribe(ActiveSubscription added) {
         subscribedMs.add(added.sinceMs);
         FollowedTopics followed = topics;
         for (SubjectFilter filter : added.filters) {
@@ -111,7 +111,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     }
 
     /** Undoes {@link #subscribe}. */
-    void unsubscribe(Subscribed removed) {
+    void unsubscribe(ActiveSubscription removed) {
         subscribedMs.remove(removed.sinceMs);
         FollowedTopics followed = topics;
         for (SubjectFilter filter : removed.filters) {
@@ -206,7 +206,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
                 resources
                         .logs()
                         .reads()
-                        .offsets(id, Logs.since(sinceMs))
+                        .offsets(id, TopicReads.since(sinceMs))
                         .whenCompleteAsync(
                                 (offsets, failure) -> {
                                     lookups--;
@@ -248,7 +248,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     }
 
     @Override
-    public ReadAhead readAhead() {
+    public SessionReadAhead readAhead() {
         return readAhead;
     }
 
@@ -268,7 +268,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     }
 
     @Override
-    public Follower.@Nullable Source source(long topicId) {
+    public LogFollower.@Nullable Source source(long topicId) {
         TopicCursor cursor = isStopped ? null : cursors.get(topicId);
         if (cursor != null) {
             cursor.catchUp();
@@ -348,7 +348,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
         Map<Long, List<Long>> positions = positions();
         return goals.entrySet().stream()
                 .anyMatch(goal -> cursors.containsKey(goal.getKey())
-                        && Offsets.isBehind(positions.get(goal.getKey()), goal.getValue()));
+                        && SessionOffsets.isBehind(positions.get(goal.getKey()), goal.getValue()));
     }
 
     Set<SubjectFilter> filters() {
@@ -356,7 +356,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     }
 
     /** Tests whether {@link #poll} has returned a record by now, or never will. */
-    Predicate<LogPlace> passed() {
+    Predicate<RecordLocation> passed() {
         Map<Long, List<Long>> positions = positions();
         return place -> {
             if (!cursors.containsKey(place.topicId())) {

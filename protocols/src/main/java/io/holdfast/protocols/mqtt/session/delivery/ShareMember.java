@@ -2,7 +2,7 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** One session as a consumer in the queue groups of one filter of a shared subscription. Only on its thread, except {@link #follows}. */
 final class ShareMember {
-    private final Resources resources;
-    private final Client client;
-    private final Subscribed subscribed;
+    private final DeliveryContext resources;
+    private final SessionConnection client;
+    private final ActiveSubscription subscribed;
     private final SharedGroups.Share share;
     private final SharedInbox inbox;
     private final FollowedTopics topics;
@@ -39,9 +39,9 @@ final class ShareMember {
     private boolean isClosed;
 
     ShareMember(
-            Resources resources,
-            Client client,
-            Subscribed subscribed,
+            DeliveryContext resources,
+            SessionConnection client,
+            ActiveSubscription subscribed,
             SubjectFilter filter,
             SharedInbox inbox,
             boolean isNew) {
@@ -51,7 +51,7 @@ final class ShareMember {
         this.inbox = inbox;
         share = SharedGroups.Share.of(subscribed.options, filter);
         topics = new FollowedTopics(resources.node(), client.context(), List.of(filter), false);
-        start = isNew ? Logs.LATEST : Logs.since(subscribed.sinceMs);
+        start = isNew ? TopicReads.LATEST : TopicReads.since(subscribed.sinceMs);
     }
 
     /** Whether a queue group delivers this live message too. */
@@ -77,13 +77,13 @@ final class ShareMember {
             }
         });
         if (start.hasLatest()) {
-            start = Logs.since(subscribed.sinceMs);
+            start = TopicReads.since(subscribed.sinceMs);
         }
         return CompletableFuture.allOf(consumers.values().toArray(CompletableFuture[]::new));
     }
 
     private void join(TopicRow topic) {
-        ConsumerTerms terms = new ConsumerTerms(client.id(), false, 0, List.of(inbox.credit));
+        ConsumerOptions terms = new ConsumerOptions(client.id(), false, 0, List.of(inbox.credit));
         CompletableFuture<QueueConsumer> consumer = resources
                 .shares()
                 .join(
@@ -184,7 +184,7 @@ final class ShareMember {
         @Override
         public void ended(Refusal cause) {
             client.thread().execute(() -> {
-                start = Logs.since(System.currentTimeMillis());
+                start = TopicReads.since(System.currentTimeMillis());
                 lost(topic);
             });
         }

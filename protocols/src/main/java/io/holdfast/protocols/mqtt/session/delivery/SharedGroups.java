@@ -7,7 +7,7 @@ import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.ConsumerConnection;
-import io.holdfast.node.message.ConsumerTerms;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.peer.GrpcFutures;
@@ -16,7 +16,7 @@ import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.protocols.mqtt.session.client.Subscription;
+import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeclaredQueue;
@@ -107,7 +107,7 @@ public final class SharedGroups {
 
     /** The groups of one filter of a subscription. They have the same name in all topics. */
     record Share(String name, SubjectFilter filter) {
-        static Share of(Subscription subscription, SubjectFilter filter) {
+        static Share of(ClientSubscription subscription, SubjectFilter filter) {
             boolean isFirst = filter.equals(subscription.filters().get(0));
             return new Share(
                     isFirst ? SharedGroups.name(subscription.name()) : parentName(subscription.name()), filter);
@@ -126,7 +126,7 @@ public final class SharedGroups {
             TopicRow topic,
             Share share,
             Start start,
-            ConsumerTerms terms,
+            ConsumerOptions terms,
             MessageReceiver receiver,
             ConsumerConnection connection) {
         return group(topic, share, start)
@@ -189,8 +189,8 @@ public final class SharedGroups {
                 .filter(group -> group.getName().equals(name) && group.getVersion() < home.getVersion())
                 .map(GroupRow::getCreatedMs)
                 .min(Long::compare)
-                .map(Logs::since)
-                .orElse(Logs.LATEST);
+                .map(TopicReads::since)
+                .orElse(TopicReads.LATEST);
     }
 
     public static boolean isShare(GroupRow group) {

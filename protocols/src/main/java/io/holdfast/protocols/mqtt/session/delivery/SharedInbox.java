@@ -21,7 +21,7 @@ final class SharedInbox {
     private final Deque<Leased> waiting = new ArrayDeque<>(0);
     private CompletableFuture<Void> emptied = CompletableFuture.completedFuture(null);
 
-    record Leased(Subscribed subscribed, LiveMessage message, LeasedMessage lease) {}
+    record Leased(ActiveSubscription subscribed, LiveMessage message, LeasedMessage lease) {}
 
     SharedInbox(int receiveMax, Runnable hasMessages) {
         this.hasMessages = hasMessages;
@@ -41,18 +41,19 @@ final class SharedInbox {
     }
 
     @Nullable
-    Outgoing poll() {
+    OutgoingMessage poll() {
         Leased next = waiting.poll();
         if (next == null) {
             return null;
         }
 
         checkEmptied();
-        return Outgoing.of(next.message, Match.of(next.subscribed), new Outgoing.Leased(next.lease));
+        return OutgoingMessage.of(
+                next.message, SubscriptionMatch.of(next.subscribed), new OutgoingMessage.Leased(next.lease));
     }
 
     /** Other members get the messages. */
-    void giveBack(Subscribed subscribed) {
+    void giveBack(ActiveSubscription subscribed) {
         for (Iterator<Leased> all = waiting.iterator(); all.hasNext(); ) {
             Leased one = all.next();
             if (one.subscribed.equals(subscribed)) {

@@ -1,10 +1,10 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.node.log.RecordConversion;
-import io.holdfast.node.response.Outlet;
 import io.holdfast.node.response.Reservation;
+import io.holdfast.node.response.ResponseSink;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.subject.Subject;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One large message, held and counted once for all sessions that are sending it. It makes progress as long as one of their clients reads.
  * Any thread.
  */
-final class SharedMessage implements Outlet {
+final class SharedMessage implements ResponseSink {
     /** A client that has had the message for a shorter time is not evicted with the others. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -36,14 +36,14 @@ final class SharedMessage implements Outlet {
     private long sentBytes;
 
     /** @param variant tells different retained messages apart that agree in all else */
-    record Key(Subject subject, @Nullable LogPlace place, long timestampMs, long bytes, int variant) {}
+    record Key(Subject subject, @Nullable RecordLocation place, long timestampMs, long bytes, int variant) {}
 
     private static final class Reader {
-        final Outlet outlet;
+        final ResponseSink outlet;
         final long sinceNanos;
         long sentBytes = -1;
 
-        Reader(Outlet outlet, long sinceNanos) {
+        Reader(ResponseSink outlet, long sinceNanos) {
             this.outlet = outlet;
             this.sinceNanos = sinceNanos;
         }
@@ -70,7 +70,7 @@ final class SharedMessage implements Outlet {
         return first;
     }
 
-    void addReader(PageMemory page, Outlet outlet) {
+    void addReader(PageMemory page, ResponseSink outlet) {
         readers.put(page, new Reader(outlet, nanoTime.getAsLong()));
         memory.join().sending(this);
     }

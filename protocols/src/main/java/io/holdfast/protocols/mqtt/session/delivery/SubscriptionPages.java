@@ -25,7 +25,7 @@ final class SubscriptionPages {
     private int firstWithRoom;
 
     private static final class Page {
-        final List<Subscribed> subscriptions = new ArrayList<>(1);
+        final List<ActiveSubscription> subscriptions = new ArrayList<>(1);
         int bytes;
 
         boolean isFull() {
@@ -44,17 +44,17 @@ final class SubscriptionPages {
         return pages.computeIfAbsent(number, first -> new Page());
     }
 
-    List<Subscribed> of(int number) {
+    List<ActiveSubscription> of(int number) {
         return page(number).subscriptions;
     }
 
-    void add(Subscribed added, int bytes) {
+    void add(ActiveSubscription added, int bytes) {
         Page page = page(added.page);
         page.subscriptions.add(added);
         page.bytes += bytes;
     }
 
-    void remove(Subscribed removed, int bytes) {
+    void remove(ActiveSubscription removed, int bytes) {
         Page page = page(removed.page);
         page.subscriptions.remove(removed);
         page.bytes -= bytes;
@@ -75,7 +75,7 @@ final class SubscriptionPages {
         Map<Integer, StoredSubscriptions> changes = new TreeMap<>();
         for (int number : changed) {
             StoredSubscriptions.Builder stored = StoredSubscriptions.newBuilder();
-            for (Subscribed one : of(number)) {
+            for (ActiveSubscription one : of(number)) {
                 one.reached(positions);
                 stored.addSubscriptions(one.toStored());
             }

@@ -2,7 +2,7 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.StoredSubscription;
-import io.holdfast.protocols.mqtt.session.client.Subscription;
+import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
 import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
@@ -34,25 +34,25 @@ final class SubscriptionTable {
 
     final SubscriptionPages pages = new SubscriptionPages();
 
-    private final Map<String, Subscribed> byName = new LinkedHashMap<>(2);
+    private final Map<String, ActiveSubscription> byName = new LinkedHashMap<>(2);
 
     /** Without the shared ones: each of those gives a copy of its own. */
-    private final FilterMap<List<Subscribed>> byFilter = new FilterMap<>();
+    private final FilterMap<List<ActiveSubscription>> byFilter = new FilterMap<>();
 
-    private final Set<Subscribed> shared = new LinkedHashSet<>(0);
+    private final Set<ActiveSubscription> shared = new LinkedHashSet<>(0);
     private int bytes;
     private volatile boolean hasUnknownOverlaps;
 
     @Nullable
-    Subscribed get(String name) {
+    ActiveSubscription get(String name) {
         return byName.get(name);
     }
 
-    Collection<Subscribed> all() {
+    Collection<ActiveSubscription> all() {
         return byName.values();
     }
 
-    Collection<Subscribed> shared() {
+    Collection<ActiveSubscription> shared() {
         return shared;
     }
 
@@ -62,7 +62,7 @@ final class SubscriptionTable {
      * @param hasPages whether the cluster can store more than page 0
      * @throws Refusal QUOTA_EXCEEDED if it does not fit
      */
-    int pageFor(Subscription options, boolean hasPages) {
+    int pageFor(ClientSubscription options, boolean hasPages) {
         int needed = bytes + bytes(options);
         if (!hasPages && (byName.size() >= UNPAGED_MAX || needed > UNPAGED_BYTES_MAX)) {
             throw Refusal.of(
@@ -79,8 +79,8 @@ final class SubscriptionTable {
         return hasPages ? pages.withRoom() : 0;
     }
 
-    private static int bytes(Subscription options) {
-        StoredSubscription stored = Subscribed.toStored(options);
+    private static int bytes(ClientSubscription options) {
+        StoredSubscription stored = ActiveSubscription.toStored(options);
         return stored.toBuilder()
                 .clearQos()
                 .clearNoLocal()
@@ -90,7 +90,7 @@ final class SubscriptionTable {
                 .getSerializedSize();
     }
 
-    void add(Subscribed added) {
+    void add(ActiveSubscription added) {
         byName.put(added.name(), added);
         int size = bytes(added.options);
         bytes += size;
@@ -107,7 +107,7 @@ final class SubscriptionTable {
         }
     }
 
-    private void markOverlaps(Subscribed added, SubjectFilter filter) {
+    private void markOverlaps(ActiveSubscription added, SubjectFilter filter) {
         if (byName.size() > COMPARED_MAX) {
             hasUnknownOverlaps = true;
             return;
@@ -119,22 +119,22 @@ final class SubscriptionTable {
     }
 
     /** Whether a message of this subscription may match another one too. Any thread. */
-    boolean mayOverlap(Subscribed subscribed) {
+    boolean mayOverlap(ActiveSubscription subscribed) {
         return subscribed.isOverlapped || (hasUnknownOverlaps && !subscribed.isShared());
     }
 
-    private List<Subscribed> of(SubjectFilter filter) {
+    private List<ActiveSubscription> of(SubjectFilter filter) {
         return Objects.requireNonNullElse(byFilter.get(filter), List.of());
     }
 
-    void remove(Subscribed removed) {
+    void remove(ActiveSubscription removed) {
         byName.remove(removed.name());
         int size = bytes(removed.options);
         bytes -= size;
         pages.remove(removed, size);
         shared.remove(removed);
         for (SubjectFilter filter : removed.filters) {
-            List<Subscribed> rest =
+            List<ActiveSubscription> rest =
                     of(filter).stream().filter(one -> !one.equals(removed)).toList();
             if (rest.isEmpty()) {
                 byFilter.remove(filter);
@@ -149,10 +149,10 @@ final class SubscriptionTable {
      *
      * @param isWanted gets each of them with its filter that matches
      */
-    List<Subscribed> matching(Subject subject, BiPredicate<Subscribed, SubjectFilter> isWanted) {
-        List<Subscribed> found = new ArrayList<>(1);
+    List<ActiveSubscription> matching(Subject subject, BiPredicate<ActiveSubscription, SubjectFilter> isWanted) {
+        List<ActiveSubscription> found = new ArrayList<>(1);
         byFilter.forEachMatch(subject, (filter, subscriptions) -> {
-            for (Subscribed one : subscriptions) {
+            for (ActiveSubscription one : subscriptions) {
                 if (!one.hides(subject) && isWanted.test(one, filter)) {
                     found.add(one);
                 }

@@ -2,8 +2,8 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.follow.Follower;
 import io.holdfast.node.log.follow.HomeReads;
+import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.subject.service.HomeOrder;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ReadRequest;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * Where one session is in one topic. It reads from the node's {@link TopicTail}, and from the log only while it is behind that. Only on
  * the thread of the session.
  */
-final class TopicCursor implements Follower.Source {
+final class TopicCursor implements LogFollower.Source {
     /** Of one read by the API. */
     private static final int FILTERS_MAX = 100;
 
-    private final Logs logs;
+    private final TopicReads logs;
     private final TopicTail tail;
     private final TailReaders.Reader reader;
     private final Executor thread;
@@ -42,7 +42,7 @@ final class TopicCursor implements Follower.Source {
 
     /** What takes the messages. */
     interface Pages {
-        ReadAhead readAhead();
+        SessionReadAhead readAhead();
 
         /** Completes with the messages that the session may get. */
         CompletableFuture<List<LoggedMessage>> permitted(List<LoggedMessage> messages);
@@ -55,7 +55,8 @@ final class TopicCursor implements Follower.Source {
         void missed(long records);
     }
 
-    TopicCursor(TopicRow topic, TopicTail tail, Logs logs, TailReaders.Reader reader, Executor thread, Pages pages) {
+    TopicCursor(
+            TopicRow topic, TopicTail tail, TopicReads logs, TailReaders.Reader reader, Executor thread, Pages pages) {
         this.topic = topic;
         this.tail = tail;
         this.logs = logs;
@@ -70,14 +71,14 @@ final class TopicCursor implements Follower.Source {
     }
 
     /** @param offsets by partition. Further partitions were added later, and begin at their first record */
-    void begin(List<Long> offsets, Follower follower) {
+    void begin(List<Long> offsets, LogFollower follower) {
         for (int partition = next.size(); partition < topic.getAssignmentsCount(); partition++) {
             next.put(partition, partition < offsets.size() ? offsets.get(partition) : 0);
             follower.add(this, partition);
         }
     }
 
-    void update(TopicRow now, Follower follower) {
+    void update(TopicRow now, LogFollower follower) {
         topic = now;
         if (hasBegun()) {
             begin(List.of(), follower);
@@ -98,22 +99,22 @@ final class TopicCursor implements Follower.Source {
     }
 
     @Override
-    public Follower.@Nullable Parent parent(int partition) {
-        return Follower.Parent.of(topic, partition);
+    public LogFollower.@Nullable Parent parent(int partition) {
+        return LogFollower.Parent.of(topic, partition);
     }
 
     @Override
-    public CompletableFuture<Follower.Page> page(int partition, long offset) {
+    public CompletableFuture<LogFollower.Page> page(int partition, long offset) {
         CompletableFuture<Long> sleep = sleeps.remove(partition);
         long from = sleep == null ? offset : Math.max(offset, sleep.getNow(offset));
         next.put(partition, from);
         return read(partition, from).thenCompose(read -> sendable(partition, read.content(), read.memory()));
     }
 
-    private CompletableFuture<Follower.Page> sendable(int partition, LogPage read, PageMemory memory) {
+    private CompletableFuture<LogFollower.Page> sendable(int partition, LogPage read, PageMemory memory) {
         return pages.permitted(read.messages())
                 .thenCompose(messages -> inOrder(partition, new LogPage(messages, read.nextOffset(), read.endOffset())))
-                .thenApply(page -> new Follower.Page(
+                .thenApply(page -> new LogFollower.Page(
                         page.nextOffset(),
                         page.endOffset(),
                         page.messages().isEmpty()
@@ -147,9 +148,9 @@ final class TopicCursor implements Follower.Source {
     }
 
     /** Completes on the thread of the session. */
-    private CompletableFuture<ReadAhead.Page<LogPage>> read(int partition, long offset) {
+    private CompletableFuture<SessionReadAhead.Page<LogPage>> read(int partition, long offset) {
         long[] version = new long[1];
-        CompletableFuture<ReadAhead.Page<LogPage>> read = pages.readAhead()
+        CompletableFuture<SessionReadAhead.Page<LogPage>> read = pages.readAhead()
                 .read(
                         () -> readOnce(partition, offset, used -> version[0] = used),
                         LogPage::contents,
@@ -179,7 +180,7 @@ final class TopicCursor implements Follower.Source {
             return CompletableFuture.completedFuture(recent);
         }
         Set<SubjectFilter> filters = reader.filters();
-        ReadRequest.Builder request = Logs.request(topic, partition, offset)
+        ReadRequest.Builder request = TopicReads.request(topic, partition, offset)
                 .setRecordsMax(limit.messages())
                 .setBytesMax(limit.bytes());
         if (filters.size() <= FILTERS_MAX) {

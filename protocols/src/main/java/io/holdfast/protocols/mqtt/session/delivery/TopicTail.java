@@ -3,8 +3,8 @@ package io.holdfast.protocols.mqtt.session.delivery;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.follow.Follower;
 import io.holdfast.node.log.follow.HomeReads;
+import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.v1.StoredRecord;
 import java.util.HashMap;
 import java.util.List;
@@ -16,14 +16,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the new records of one topic, once for all sessions of this node. Its state belongs to its tasks. Any thread. */
-final class TopicTail implements Follower.Source {
+final class TopicTail implements LogFollower.Source {
     private static final int READS_MAX = 8;
     private static final int READ_BYTES = 256 << 10;
 
     /** A message is kept for this many ticks, and for at most twice as many. */
     private static final int KEPT_TICKS = 5;
 
-    private final Logs logs;
+    private final TopicReads logs;
     private final TailReaders readers;
     private final MemoryShare memory;
     private final Executor inOrder;
@@ -34,13 +34,13 @@ final class TopicTail implements Follower.Source {
     private TopicRow topic;
 
     /** Null while the ends of the partitions are unknown. */
-    private @Nullable Follower follower;
+    private @Nullable LogFollower follower;
 
     private boolean isLookingUp;
     private boolean isClosed;
     private int ticks;
 
-    TopicTail(TopicRow topic, Logs logs, TailReaders readers, MemoryShare memory, Executor executor) {
+    TopicTail(TopicRow topic, TopicReads logs, TailReaders readers, MemoryShare memory, Executor executor) {
         this.topic = topic;
         this.logs = logs;
         this.readers = readers;
@@ -74,14 +74,14 @@ final class TopicTail implements Follower.Source {
                         (ends, failure) -> {
                             isLookingUp = false;
                             if (failure == null && !isClosed) {
-                                follower = new Follower(READS_MAX, () -> true, why -> stop(), inOrder, logs.timer());
+                                follower = new LogFollower(READS_MAX, () -> true, why -> stop(), inOrder, logs.timer());
                                 addPartitions(follower, ends);
                             }
                         },
                         inOrder);
     }
 
-    private void addPartitions(Follower to, List<Long> offsets) {
+    private void addPartitions(LogFollower to, List<Long> offsets) {
         for (int partition = next.size(); partition < topic.getAssignmentsCount(); partition++) {
             long offset = partition < offsets.size() ? offsets.get(partition) : 0;
             next.put(partition, offset);
@@ -104,17 +104,17 @@ final class TopicTail implements Follower.Source {
     }
 
     @Override
-    public Follower.@Nullable Parent parent(int partition) {
-        return Follower.Parent.of(topic, partition);
+    public LogFollower.@Nullable Parent parent(int partition) {
+        return LogFollower.Parent.of(topic, partition);
     }
 
     @Override
-    public CompletableFuture<Follower.Page> page(int partition, long offset) {
+    public CompletableFuture<LogFollower.Page> page(int partition, long offset) {
         return logs.reads()
-                .follow(Logs.request(topic, partition, offset)
+                .follow(TopicReads.request(topic, partition, offset)
                         .setBytesMax(READ_BYTES)
                         .build())
-                .thenApply(response -> new Follower.Page(
+                .thenApply(response -> new LogFollower.Page(
                         response.getNextOffset(),
                         response.getHighWatermark(),
                         () -> append(partition, response.getRecordsList(), response.getNextOffset())));

@@ -16,10 +16,10 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
-import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages.Turn;
 import io.holdfast.protocols.mqtt.session.client.Publication;
-import io.holdfast.protocols.mqtt.session.client.PublishMarks;
+import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.store.MessageHomes;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
@@ -39,10 +39,10 @@ public final class OutboxHomes implements MessageHomes {
     private static final Duration QUEUES_PATIENCE = Duration.ofSeconds(2);
 
     private final NodeContext node;
-    private final Publishing publishing;
+    private final PublishContext publishing;
     private final LiveBus bus;
 
-    public OutboxHomes(NodeContext node, Publishing publishing, LiveBus bus) {
+    public OutboxHomes(NodeContext node, PublishContext publishing, LiveBus bus) {
         this.node = node;
         this.publishing = publishing;
         this.bus = bus;
@@ -50,10 +50,10 @@ public final class OutboxHomes implements MessageHomes {
 
     @Override
     public Record record(String clientId, Publication publication) {
-        return RecordConversion.toApi(PublishMarks.toStored(publication, clientId));
+        return RecordConversion.toApi(PublishHeaders.toStored(publication, clientId));
     }
 
-    /** A will is checked again and retained here. {@link Publisher} has done both for any other message. */
+    /** A will is checked again and retained here. {@link SessionPublisher} has done both for any other message. */
     @Override
     public CompletableFuture<@Nullable TopicRow> home(SessionMessage message) {
         Subject subject = Subject.parse(message.getRecord().getSubject());
@@ -82,7 +82,7 @@ public final class OutboxHomes implements MessageHomes {
 
     /** A will for which there is no room is still published. */
     private CompletableFuture<Void> retainWill(Subject subject, LogRecord stored, long epoch) {
-        String clientId = Objects.requireNonNullElse(PublishMarks.clientId(stored), "");
+        String clientId = Objects.requireNonNullElse(PublishHeaders.clientId(stored), "");
         return publishing
                 .retain(subject, stored, new Turn(clientId, epoch, Long.MAX_VALUE, stored.timestampMs()))
                 .exceptionally(failure -> {
@@ -121,7 +121,7 @@ public final class OutboxHomes implements MessageHomes {
         TopicRow topic = at != null && at.hasOffset() ? image.topic(at.getTopic()) : null;
         LiveMessage placed = at == null || topic == null
                 ? live
-                : live.at(new LogPlace(topic.getTopicId(), at.getPartition(), at.getOffset()));
+                : live.at(new RecordLocation(topic.getTopicId(), at.getPartition(), at.getOffset()));
         return bus.publish(placed, null) ? bus.delivered() : DONE;
     }
 

@@ -7,7 +7,7 @@ import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.subject.router.FallbackTopic;
-import io.holdfast.protocols.mqtt.session.client.PublishMarks;
+import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.session.delivery.SharedGroups;
 import io.holdfast.record.LogRecord;
@@ -88,7 +88,9 @@ final class PartitionReaders {
     /** The filters of the readers that have yet to read this record. */
     Set<SubjectFilter> waitingFor(long offset, LogRecord record) {
         Subject subject = RecordSubjects.of(record, topic.getName());
-        if (subject == null || PublishMarks.qos(record) == Qos.AT_MOST_ONCE || PublishMarks.isExpired(record, nowMs)) {
+        if (subject == null
+                || PublishHeaders.qos(record) == Qos.AT_MOST_ONCE
+                || PublishHeaders.isExpired(record, nowMs)) {
             return Set.of();
         }
         Set<SubjectFilter> filters = new HashSet<>();

@@ -11,7 +11,7 @@ import io.holdfast.internal.v1.StoredFlight;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.protocols.mqtt.session.delivery.LoweredQos;
-import io.holdfast.protocols.mqtt.session.delivery.Offsets;
+import io.holdfast.protocols.mqtt.session.delivery.SessionOffsets;
 import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.SubjectFilter;
 import java.util.HashMap;
@@ -54,7 +54,7 @@ final class SessionPositions {
 
     synchronized void add(SessionRow row) {
         DeliveryProgress progress = SessionParts.progress(row);
-        Map<Long, List<Long>> positions = Offsets.of(progress.getPositionsList());
+        Map<Long, List<Long>> positions = SessionOffsets.of(progress.getPositionsList());
         Slowest session = new Slowest(row.getClientId(), Map.copyOf(Maps.filterKeys(positions, topicIds::contains)));
         for (StoredSubscriptions page : SessionParts.pages(row).values()) {
             for (StoredSubscription one : page.getSubscriptionsList()) {
@@ -72,7 +72,9 @@ final class SessionPositions {
     }
 
     synchronized void add(SlowSession session) {
-        add(session.getFiltersList(), new Slowest(session.getClientId(), Offsets.of(session.getPositionsList())));
+        add(
+                session.getFiltersList(),
+                new Slowest(session.getClientId(), SessionOffsets.of(session.getPositionsList())));
     }
 
     private void add(List<String> filters, Slowest session) {

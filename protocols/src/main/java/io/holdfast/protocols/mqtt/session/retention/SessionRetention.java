@@ -17,8 +17,8 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.retention.AwaitedRecords;
 import io.holdfast.node.subject.router.FallbackTopic;
-import io.holdfast.protocols.mqtt.session.delivery.Deliveries;
-import io.holdfast.protocols.mqtt.session.delivery.Offsets;
+import io.holdfast.protocols.mqtt.session.delivery.SessionDeliveries;
+import io.holdfast.protocols.mqtt.session.delivery.SessionOffsets;
 import io.holdfast.protocols.mqtt.session.store.SessionStore;
 import io.holdfast.v1.TopicConfig;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class SessionRetention implements AwaitedRecords, AutoCloseable {
 
     private final NodeContext node;
     private final SessionStore store;
-    private final Deliveries deliveries;
+    private final SessionDeliveries deliveries;
     private final Map<GroupId, OverdueRecords> partitions = new ConcurrentHashMap<>();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
             .setNameFormat("session-retention")
@@ -64,7 +64,7 @@ public final class SessionRetention implements AwaitedRecords, AutoCloseable {
     private final RepeatedTask rounds;
     private long nextRoundNanos = System.nanoTime();
 
-    public SessionRetention(NodeContext node, SessionStore store, Deliveries deliveries) {
+    public SessionRetention(NodeContext node, SessionStore store, SessionDeliveries deliveries) {
         this.node = node;
         this.store = store;
         this.deliveries = deliveries;
@@ -161,7 +161,7 @@ public final class SessionRetention implements AwaitedRecords, AutoCloseable {
             ofTopic.set(partition.partition(), offset);
         });
         ListSlowSessionsRequest request = ListSlowSessionsRequest.newBuilder()
-                .addAllGoals(Offsets.toStored(goals))
+                .addAllGoals(SessionOffsets.toStored(goals))
                 .build();
         SessionPositions positions = new SessionPositions(goals.keySet());
         Set<Integer> nodes = ConcurrentHashMap.newKeySet();

@@ -57,7 +57,7 @@ final class ExportedRows {
 
     /** @throws Refusal if it is not what an export returns */
     static SessionBackup checked(ExportedSession session, int bytesMax) {
-        Claims.checkClientId(session.getClientId());
+        SessionClaims.checkClientId(session.getClientId());
         try {
             SessionBackup backup = SessionBackup.parseFrom(session.getState());
             backup.getEndedClaimsList()

@@ -2,7 +2,7 @@ package io.holdfast.protocols.mqtt.session.store;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.session.Destinations;
+import io.holdfast.consensus.session.OutboxTargets;
 import io.holdfast.internal.v1.SessionMessage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.LogServices;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the outboxes that this node leads write to the logs of all nodes, in the node's own name. Any thread. */
-final class OutboxDestinations implements Destinations {
+final class OutboxDestinations implements OutboxTargets {
     /** The time of one attempt. A leader that is cut off may never answer. */
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
 

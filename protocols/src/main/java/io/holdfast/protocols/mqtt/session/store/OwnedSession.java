@@ -14,7 +14,7 @@ import io.holdfast.internal.v1.SessionSave;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.WaitingWill;
 import io.holdfast.node.request.Errors;
-import io.holdfast.protocols.mqtt.session.client.Ending;
+import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.Publication;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
@@ -49,7 +49,7 @@ public final class OwnedSession {
     private final boolean isPersistent;
     private final SessionRow row;
     private final List<WaitingWill> earlierWills;
-    private final BiConsumer<Ending, String> onLost;
+    private final BiConsumer<DisconnectReason, String> onLost;
     /** By packet id. Each future completes when the shard has the message, or has refused it. */
     private final Map<Integer, CompletableFuture<Void>> received = new ConcurrentHashMap<>();
 
@@ -69,7 +69,7 @@ public final class OwnedSession {
             SessionAnswer answer,
             SessionRow row,
             List<WaitingWill> wills,
-            BiConsumer<Ending, String> onLost) {
+            BiConsumer<DisconnectReason, String> onLost) {
         this.link = link;
         this.row = row;
         this.onLost = onLost;
@@ -186,9 +186,11 @@ public final class OwnedSession {
                 .whenComplete((ok, failure) -> {
                     Refusal refusal = failure == null ? null : Errors.refusal(failure);
                     if (refusal != null && !isNew) {
-                        end(Ending.UNAVAILABLE, "connect and send the message again: its first copy is not stored");
+                        end(
+                                DisconnectReason.UNAVAILABLE,
+                                "connect and send the message again: its first copy is not stored");
                     } else if (refusal != null && refusal.outcome() != WriteOutcome.WRITE_OUTCOME_NOT_APPLIED) {
-                        end(Ending.UNAVAILABLE, refusal.message());
+                        end(DisconnectReason.UNAVAILABLE, refusal.message());
                     } else if (refusal != null) {
                         received.remove(packetId);
                     }
@@ -246,7 +248,7 @@ public final class OwnedSession {
     }
 
     /** Ends the connection, which then closes the session. */
-    void end(Ending why, String message) {
+    void end(DisconnectReason why, String message) {
         if (isEnded.compareAndSet(false, true)) {
             onLost.accept(why, message);
         }
@@ -262,7 +264,7 @@ public final class OwnedSession {
 
     private CompletableFuture<SessionAnswer> submit(SessionOperation.Builder operation) {
         return link.submit(operation.build()).thenApply(answer -> {
-            SessionVerdicts.check(answer.getVerdict(), clientId);
+            SessionErrors.check(answer.getVerdict(), clientId);
             return answer;
         });
     }

@@ -39,9 +39,9 @@ final class SessionBackups {
 
     private final NodeContext node;
     private final LogServices log;
-    private final ShardLeaders leaders;
+    private final SessionCoordinators leaders;
 
-    SessionBackups(NodeContext node, LogServices log, ShardLeaders leaders) {
+    SessionBackups(NodeContext node, LogServices log, SessionCoordinators leaders) {
         this.node = node;
         this.log = log;
         this.leaders = leaders;
@@ -52,8 +52,8 @@ final class SessionBackups {
                 .setExportAfter(request.getPageToken())
                 .build();
         return leaders.readAll(context, read).thenApply(shards -> {
-            Page<SessionRow> page =
-                    SessionPages.join(shards, ReadSessionsResponse::getRowsList, SessionRow::getClientId, SESSIONS_MAX);
+            Page<SessionRow> page = SessionPageMerge.join(
+                    shards, ReadSessionsResponse::getRowsList, SessionRow::getClientId, SESSIONS_MAX);
             List<ExportedSession> all = page.items().stream()
                     .map(row -> ExportedSession.newBuilder()
                             .setClientId(row.getClientId())
@@ -131,7 +131,8 @@ final class SessionBackups {
         Map<GroupId, WriteSessionsRequest.Builder> writes = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {
             WriteSessionsRequest.Builder write = writes.computeIfAbsent(
-                    shards.get(i), shard -> WriteSessionsRequest.newBuilder().setShard(ShardLeaders.named(shard)));
+                    shards.get(i),
+                    shard -> WriteSessionsRequest.newBuilder().setShard(SessionCoordinators.named(shard)));
             SessionWriteParts.of(rows.get(i), leaders.quota(), leaders.operationBytesMax())
                     .forEach(part -> write.addStepsBuilder().setRestore(part));
         }
@@ -153,7 +154,7 @@ final class SessionBackups {
             SessionRow part = steps.get(i).getRestore().getRow();
             SessionVerdict verdict = response.getResults(i).getVerdict();
             if (verdict != SessionVerdict.SESSION_VERDICT_EXISTS) {
-                SessionVerdicts.check(verdict, part.getClientId());
+                SessionErrors.check(verdict, part.getClientId());
                 count += part.getMissingPages() == 0 ? 1 : 0;
             }
         }

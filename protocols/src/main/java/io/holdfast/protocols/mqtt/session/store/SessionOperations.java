@@ -42,10 +42,10 @@ final class SessionOperations {
 
     private final NodeContext node;
     private final LogServices log;
-    private final ShardLeaders leaders;
-    private final Claims claims;
+    private final SessionCoordinators leaders;
+    private final SessionClaims claims;
 
-    SessionOperations(NodeContext node, LogServices log, ShardLeaders leaders, Claims claims) {
+    SessionOperations(NodeContext node, LogServices log, SessionCoordinators leaders, SessionClaims claims) {
         this.node = node;
         this.log = log;
         this.leaders = leaders;
@@ -70,7 +70,7 @@ final class SessionOperations {
                 .build();
         return leaders.readAll(context, read).thenApply(shards -> {
             Page<Session> page =
-                    SessionPages.join(shards, ReadSessionsResponse::getSessionsList, Session::getClientId, size);
+                    SessionPageMerge.join(shards, ReadSessionsResponse::getSessionsList, Session::getClientId, size);
             return ListSessionsResponse.newBuilder()
                     .setHeader(node.headers().header())
                     .addAllSessions(page.items())
@@ -93,7 +93,7 @@ final class SessionOperations {
                 .build();
         return leaders.read(leaders.onBehalf(context), read).thenCompose(found -> {
             if (found.getRowsCount() == 0) {
-                throw SessionVerdicts.notFound(request.getClientId());
+                throw SessionErrors.notFound(request.getClientId());
             }
             SessionRow row = found.getRows(0);
             DeliveryProgress progress = SessionParts.progress(row);
@@ -157,7 +157,7 @@ final class SessionOperations {
                 .build();
         return leaders.write(leaders.onBehalf(context), write)
                 .thenCompose(written -> {
-                    SessionVerdicts.check(written.getResults(0).getVerdict(), clientId);
+                    SessionErrors.check(written.getResults(0).getVerdict(), clientId);
                     return claims.endConnection(clientId, written.getResults(0).getAnswers(0), true);
                 })
                 .thenApply(ended -> DeleteSessionResponse.newBuilder()
@@ -166,11 +166,11 @@ final class SessionOperations {
     }
 
     private TopicPartition shardOf(String clientId) {
-        Claims.checkClientId(clientId);
+        SessionClaims.checkClientId(clientId);
         GroupId shard = leaders.find(clientId);
         if (shard == null) {
-            throw SessionVerdicts.notFound(clientId);
+            throw SessionErrors.notFound(clientId);
         }
-        return ShardLeaders.named(shard);
+        return SessionCoordinators.named(shard);
     }
 }

@@ -16,7 +16,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.protocols.mqtt.session.client.Ending;
+import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.SessionRequest;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,14 +35,14 @@ public final class SessionStore implements AutoCloseable {
     private static final long DRAIN_SECONDS_MAX = 5;
 
     private final NodeContext node;
-    private final ShardLeaders leaders;
-    private final Claims claims;
+    private final SessionCoordinators leaders;
+    private final SessionClaims claims;
     private final RepeatedTask ticks;
 
     public SessionStore(NodeContext node, LogServices log, MessageHomes homes) {
         this.node = node;
-        leaders = new ShardLeaders(node, new OutboxDestinations(node, log, homes));
-        claims = new Claims(node, leaders, homes);
+        leaders = new SessionCoordinators(node, new OutboxDestinations(node, log, homes));
+        claims = new SessionClaims(node, leaders, homes);
         node.api().add(new SessionOperations(node, log, leaders, claims).service());
         node.api()
                 .addInternal(ApiService.of(SessionNodeServiceGrpc.getServiceDescriptor())
@@ -74,8 +74,8 @@ public final class SessionStore implements AutoCloseable {
      * @param onLost ends the connection. It is called at most once, on any thread, possibly before the future completes; it must not block
      */
     public CompletableFuture<OwnedSession> claim(
-            RequestContext context, SessionRequest request, BiConsumer<Ending, String> onLost) {
-        return ShardLeaders.caught(() -> claims.claim(context, request, onLost));
+            RequestContext context, SessionRequest request, BiConsumer<DisconnectReason, String> onLost) {
+        return SessionCoordinators.caught(() -> claims.claim(context, request, onLost));
     }
 
     /** Completes with the names of the shared subscriptions of all sessions. Fails if a shard does not answer. */
@@ -107,7 +107,8 @@ public final class SessionStore implements AutoCloseable {
             String after,
             BiConsumer<ReadSessionsRequest.Builder, String> setAfter,
             Consumer<ReadSessionsResponse> visitor) {
-        ReadSessionsRequest.Builder request = ReadSessionsRequest.newBuilder().setShard(ShardLeaders.named(shard));
+        ReadSessionsRequest.Builder request =
+                ReadSessionsRequest.newBuilder().setShard(SessionCoordinators.named(shard));
         setAfter.accept(request, after);
         return leaders.read(node.ownRequest(), request.build())
                 .thenComposeAsync(

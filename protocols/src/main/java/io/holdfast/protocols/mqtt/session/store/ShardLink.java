@@ -17,7 +17,7 @@ import io.holdfast.internal.v1.SessionVerdict;
 import io.holdfast.internal.v1.WriteSessionsResponse;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.router.Router;
-import io.holdfast.protocols.mqtt.session.client.Ending;
+import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -80,7 +80,7 @@ final class ShardLink {
 
     private record Request(
             SessionOperation operation,
-            @Nullable BiConsumer<Ending, String> onLost,
+            @Nullable BiConsumer<DisconnectReason, String> onLost,
             CompletableFuture<Answer> result) {}
 
     ShardLink(Settings settings, ShardCalls calls, Executor executor, Timer timer) {
@@ -91,7 +91,7 @@ final class ShardLink {
         outbox = new OutboxWatch(calls, settings.quota.get().getOutboxBytes() / 4, thread, timer);
     }
 
-    CompletableFuture<Answer> claim(String clientId, SessionClaim claim, BiConsumer<Ending, String> onLost) {
+    CompletableFuture<Answer> claim(String clientId, SessionClaim claim, BiConsumer<DisconnectReason, String> onLost) {
         return add(
                 SessionOperation.newBuilder()
                         .setClientId(clientId)
@@ -105,7 +105,8 @@ final class ShardLink {
         return add(operation, null).thenApply(Answer::answer);
     }
 
-    private CompletableFuture<Answer> add(SessionOperation operation, @Nullable BiConsumer<Ending, String> onLost) {
+    private CompletableFuture<Answer> add(
+            SessionOperation operation, @Nullable BiConsumer<DisconnectReason, String> onLost) {
         if (operation.getSerializedSize() > settings.operationBytesMax) {
             return CompletableFuture.failedFuture(Refusal.of(
                     ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
@@ -265,7 +266,7 @@ final class ShardLink {
     private void takenOver(long epoch) {
         OwnedSession session = owned.remove(epoch);
         if (session != null) {
-            session.end(Ending.TAKEN_OVER, OwnedSession.TAKEN_OVER);
+            session.end(DisconnectReason.TAKEN_OVER, OwnedSession.TAKEN_OVER);
         }
     }
 
@@ -285,6 +286,6 @@ final class ShardLink {
         lastBatch = 0;
         List<OwnedSession> lost = sessions();
         owned.clear();
-        lost.forEach(session -> session.end(Ending.UNAVAILABLE, "connect again: " + why));
+        lost.forEach(session -> session.end(DisconnectReason.UNAVAILABLE, "connect again: " + why));
     }
 }

@@ -22,7 +22,7 @@ final class HeadersIndex implements BindingIndex {
     /** Each message meets it. */
     private static final Condition NONE = new Condition("", new Object());
 
-    private final Buckets<Condition, Rule> filed = new Buckets<>();
+    private final ConcurrentMultimap<Condition, Rule> filed = new ConcurrentMultimap<>();
 
     private record Condition(String header, Object value) {}
 

@@ -11,7 +11,7 @@ final class KeyIndex implements BindingIndex {
     private static final List<String> ANY = List.of("");
 
     private final boolean keysCount;
-    private final Buckets<String, Binding> byKey = new Buckets<>();
+    private final ConcurrentMultimap<String, Binding> byKey = new ConcurrentMultimap<>();
 
     KeyIndex(boolean keysCount) {
         this.keysCount = keysCount;

@@ -1,7 +1,7 @@
 package io.holdfast.protocols.rabbitmq.exchange.route;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.Message;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.TypedValue;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ public final class RoutingKeys {
     private RoutingKeys() {}
 
     /** @throws Refusal if one of the headers is no list, or the keys exceed a limit */
-    public static List<String> of(Message message) {
+    public static List<String> of(BrokerMessage message) {
         checkSize(message.routingKey().getBytes(StandardCharsets.UTF_8).length);
         Map<String, TypedValue> headers = message.headers();
         if (!headers.containsKey(CC) && !headers.containsKey(BCC)) {
@@ -60,7 +60,7 @@ public final class RoutingKeys {
     }
 
     /** The message as its consumers get it. */
-    public static Message withoutHidden(Message message) {
+    public static BrokerMessage withoutHidden(BrokerMessage message) {
         if (!message.headers().getOrDefault(BCC, TypedValues.NULL).hasList()) {
             return message;
         }

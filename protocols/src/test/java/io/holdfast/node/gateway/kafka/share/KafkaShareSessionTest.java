@@ -21,7 +21,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.response.TestResponses;
-import io.holdfast.protocols.kafka.Place;
+import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollResponse;
@@ -139,7 +139,7 @@ class KafkaShareSessionTest {
         addOperations();
 
         KafkaShareSession session = new KafkaShareSession(gateway(), "g", "m");
-        List<Place> from = List.of(new Place(createTopic(1), 0));
+        List<PartitionRef> from = List.of(new PartitionRef(createTopic(1), 0));
         CompletableFuture<?> leased = session.lease(RequestContext.ofNode(1), from, 10, 1 << 20, 1_000);
 
         session.close();

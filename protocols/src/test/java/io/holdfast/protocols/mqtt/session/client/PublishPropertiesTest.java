@@ -49,9 +49,9 @@ class PublishPropertiesTest {
                 .usingRecursiveComparison()
                 .isEqualTo(sent);
         assertThat(RecordSubjects.subject(record.headers())).isEqualTo(SUBJECT);
-        assertThat(PublishMarks.qos(record)).isEqualTo(Qos.AT_LEAST_ONCE);
-        assertThat(PublishMarks.isRetained(record)).isFalse();
-        assertThat(PublishMarks.clientId(record)).isEqualTo("client");
+        assertThat(PublishHeaders.qos(record)).isEqualTo(Qos.AT_LEAST_ONCE);
+        assertThat(PublishHeaders.isRetained(record)).isFalse();
+        assertThat(PublishHeaders.clientId(record)).isEqualTo("client");
         assertThat(record.headers()).allMatch(header -> header.name().startsWith("holdfast-"));
     }
 
@@ -60,8 +60,8 @@ class PublishPropertiesTest {
         LogRecord record = stored(new PublishProperties(null, 4, null, null, List.of()));
 
         assertThat(PublishProperties.of(record, 2_500).expirySeconds()).isEqualTo(3);
-        assertThat(PublishMarks.isExpired(record, 4_999)).isFalse();
-        assertThat(PublishMarks.isExpired(record, 5_000)).isTrue();
+        assertThat(PublishHeaders.isExpired(record, 4_999)).isFalse();
+        assertThat(PublishHeaders.isExpired(record, 5_000)).isTrue();
     }
 
     @Test
@@ -82,11 +82,11 @@ class PublishPropertiesTest {
         assertThat(PublishProperties.of(record, 1_000))
                 .usingRecursiveComparison()
                 .isEqualTo(new PublishProperties(null, 0, null, null, List.of(new UserProperty("none", ""))));
-        assertThat(PublishMarks.qos(record)).isNull();
+        assertThat(PublishHeaders.qos(record)).isNull();
     }
 
     private static LogRecord stored(PublishProperties properties) {
         LiveMessage message = new LiveMessage(SUBJECT, null, properties.toRecord(new byte[] {1}, 1_000));
-        return PublishMarks.toStored(new Publication(message, Qos.AT_LEAST_ONCE, false), "client");
+        return PublishHeaders.toStored(new Publication(message, Qos.AT_LEAST_ONCE, false), "client");
     }
 }

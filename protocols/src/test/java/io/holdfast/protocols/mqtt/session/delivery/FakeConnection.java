@@ -5,13 +5,13 @@ import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.TestSocket;
-import io.holdfast.node.subject.live.Backlog;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.protocols.mqtt.session.client.Delivery;
-import io.holdfast.protocols.mqtt.session.client.Ending;
+import io.holdfast.node.subject.live.SubscriberBacklog;
+import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
+import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.Publication;
-import io.holdfast.protocols.mqtt.session.client.PublishMarks;
+import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.session.client.SessionListener;
 import io.holdfast.record.LogRecord;
@@ -31,7 +31,7 @@ final class FakeConnection implements SessionListener {
     final List<String> sent = new ArrayList<>();
 
     final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final Backlog backlog = new LiveBus(
+    private final SubscriberBacklog backlog = new LiveBus(
                     new LiveLimits(1, 1 << 20, 8 << 20), TestMemory.ofDefaultNode(), new MetricRegistry())
             .openBacklog(() -> {});
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
@@ -44,7 +44,7 @@ final class FakeConnection implements SessionListener {
 
     static LiveMessage message(String subject, String value, Qos qos, boolean retain) {
         LogRecord record = new LogRecord(0, null, value.getBytes(StandardCharsets.UTF_8));
-        return PublishMarks.mark(
+        return PublishHeaders.mark(
                 new Publication(new LiveMessage(Subject.parse(subject), null, record), qos, retain), "publisher");
     }
 
@@ -68,12 +68,12 @@ final class FakeConnection implements SessionListener {
     }
 
     @Override
-    public boolean deliverLive(Delivery delivery) {
+    public boolean deliverLive(ClientDelivery delivery) {
         return deliver(delivery);
     }
 
     @Override
-    public boolean deliver(Delivery delivery) {
+    public boolean deliver(ClientDelivery delivery) {
         String value = value(delivery.message());
         return value.length() <= valueBytesMax
                 && sent.add(value + " " + delivery.qos().level() + " #" + delivery.packetId()
@@ -91,7 +91,7 @@ final class FakeConnection implements SessionListener {
     }
 
     @Override
-    public Backlog backlog() {
+    public SubscriberBacklog backlog() {
         return backlog;
     }
 
@@ -106,7 +106,7 @@ final class FakeConnection implements SessionListener {
     }
 
     @Override
-    public void end(Ending why, String message) {
+    public void end(DisconnectReason why, String message) {
         sent.add("end " + why);
     }
 }

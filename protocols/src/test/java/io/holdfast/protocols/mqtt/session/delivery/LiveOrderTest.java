@@ -3,8 +3,8 @@ package io.holdfast.protocols.mqtt.session.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.LogPlace;
-import io.holdfast.protocols.mqtt.session.client.Delivery;
+import io.holdfast.node.subject.live.RecordLocation;
+import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.Subject;
 import java.util.List;
@@ -19,7 +19,7 @@ class LiveOrderTest {
 
     @Test
     void shouldSendAMessageBetweenTheRecordsOfItsSubjectWhileAnotherPartitionIsStuck() {
-        order.expect(Subject.parse("b"), new LogPlace(1, 1, 0));
+        order.expect(Subject.parse("b"), new RecordLocation(1, 1, 0));
         send("b", 0);
         order.expect(A, at(5));
         send("a", 0);
@@ -69,14 +69,14 @@ class LiveOrderTest {
         assertThat(connection.take()).containsExactly("b 0 #0");
     }
 
-    private static LogPlace at(long offset) {
-        return new LogPlace(1, 0, offset);
+    private static RecordLocation at(long offset) {
+        return new RecordLocation(1, 0, offset);
     }
 
     private void send(String subject, long scan) {
         LiveMessage message = FakeConnection.message(subject, subject, Qos.AT_MOST_ONCE, false);
         order.send(
-                new Delivery(message, Qos.AT_MOST_ONCE, 0, false, false, List.of()),
-                new Match(Qos.AT_LEAST_ONCE, false, List.of(), scan, true, true));
+                new ClientDelivery(message, Qos.AT_MOST_ONCE, 0, false, false, List.of()),
+                new SubscriptionMatch(Qos.AT_LEAST_ONCE, false, List.of(), scan, true, true));
     }
 }

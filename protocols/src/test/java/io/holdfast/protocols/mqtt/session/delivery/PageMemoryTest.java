@@ -32,7 +32,7 @@ class PageMemoryTest {
     /** Reads a copy of its own, and sends it to a client that does not read yet. */
     private final class Session {
         final TestSocket socket = new TestSocket(budget, MemoryShare.of(0)).stopReading();
-        final ReadAhead readAhead = new ReadAhead(node, socket.connection, steps);
+        final SessionReadAhead readAhead = new SessionReadAhead(node, socket.connection, steps);
         final List<LiveMessage> sent = new ArrayList<>();
 
         Session(String subject, int content, int... sizes) {

@@ -6,7 +6,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.LogPlace;
+import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
 import io.holdfast.protocols.mqtt.session.client.Qos;
@@ -25,7 +25,8 @@ class RetainedScansTest {
     private final FakeConnection connection = new FakeConnection();
     private final NavigableSet<Subject> subjects = new TreeSet<>();
     private final ReadAheadMemory memory = new ReadAheadMemory(MemoryShare.of(1 << 20), () -> 0);
-    private final ReadAhead readAhead = new ReadAhead(memory, connection.connection(), connection.thread());
+    private final SessionReadAhead readAhead =
+            new SessionReadAhead(memory, connection.connection(), connection.thread());
     private final RetainedScans scans = new RetainedScans(
             (filters, after, max) ->
                     readAhead.read(() -> read(after), RetainedReads::contents, RetainedReads::shortened),
@@ -98,8 +99,8 @@ class RetainedScansTest {
     void shouldLeaveOutAValueThatComesFromTheLogAfterOlderOnes() {
         subscribe("a", "b").run();
 
-        scans.stored(retained("a"), new LogPlace(1, 0, 4));
-        scans.stored(retained("b"), new LogPlace(1, 0, 5));
+        scans.stored(retained("a"), new RecordLocation(1, 0, 4));
+        scans.stored(retained("b"), new RecordLocation(1, 0, 5));
 
         assertThat(poll(9)).containsExactly("a");
     }

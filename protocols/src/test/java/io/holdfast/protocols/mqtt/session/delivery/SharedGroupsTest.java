@@ -27,11 +27,11 @@ class SharedGroupsTest {
 
     @Test
     void shouldBeginWithTheSubscriptionInAHomeThatCameLater() {
-        assertThat(startInHome(9)).isEqualTo(Logs.since(50_000));
+        assertThat(startInHome(9)).isEqualTo(TopicReads.since(50_000));
     }
 
     @Test
     void shouldBeginAtTheEndOfAnOlderHome() {
-        assertThat(startInHome(3)).isEqualTo(Logs.LATEST);
+        assertThat(startInHome(3)).isEqualTo(TopicReads.LATEST);
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
 import io.holdfast.protocols.mqtt.session.client.Qos;
-import io.holdfast.protocols.mqtt.session.client.Subscription;
 import io.holdfast.subject.PathFilter;
 import io.holdfast.subject.Subject;
 import java.util.List;
@@ -17,41 +17,41 @@ class SubscriptionTableTest {
     private final SubscriptionTable table = new SubscriptionTable();
     private boolean hasPages;
 
-    static Subscribed subscribed(String name, Qos qos, int id) {
-        Subscribed subscribed = new Subscribed(
-                new Subscription(
+    static ActiveSubscription subscribed(String name, Qos qos, int id) {
+        ActiveSubscription subscribed = new ActiveSubscription(
+                new ClientSubscription(
                         name,
                         PathFilter.parse(name).filters(),
                         null,
                         qos,
                         false,
                         false,
-                        Subscription.SendRetained.NEVER,
+                        ClientSubscription.SendRetained.NEVER,
                         id),
                 5);
         subscribed.filters.addAll(subscribed.options.filters());
         return subscribed;
     }
 
-    private Subscribed add(String name, Qos qos, int id) {
-        Subscribed subscribed = subscribed(name, qos, id);
+    private ActiveSubscription add(String name, Qos qos, int id) {
+        ActiveSubscription subscribed = subscribed(name, qos, id);
         subscribed.page = table.pageFor(subscribed.options, hasPages);
         table.add(subscribed);
         return subscribed;
     }
 
-    private List<Subscribed> matching(String subject) {
+    private List<ActiveSubscription> matching(String subject) {
         return table.matching(Subject.parse(subject), (one, filter) -> true);
     }
 
     @Test
     void shouldJoinOverlappingSubscriptions() {
-        Subscribed tree = add("a/#", Qos.AT_MOST_ONCE, 1);
-        Subscribed other = add("b", Qos.EXACTLY_ONCE, 2);
-        Subscribed parent = add("a", Qos.AT_LEAST_ONCE, 3);
+        ActiveSubscription tree = add("a/#", Qos.AT_MOST_ONCE, 1);
+        ActiveSubscription other = add("b", Qos.EXACTLY_ONCE, 2);
+        ActiveSubscription parent = add("a", Qos.AT_LEAST_ONCE, 3);
 
-        assertThat(Match.of(matching("a")))
-                .isEqualTo(new Match(Qos.AT_LEAST_ONCE, false, List.of(1, 3), 0, false, true));
+        assertThat(SubscriptionMatch.of(matching("a")))
+                .isEqualTo(new SubscriptionMatch(Qos.AT_LEAST_ONCE, false, List.of(1, 3), 0, false, true));
         assertThat(List.of(tree.isOverlapped, other.isOverlapped, parent.isOverlapped))
                 .containsExactly(true, false, true);
         table.remove(tree);
@@ -63,7 +63,7 @@ class SubscriptionTableTest {
     void shouldHideDollarSubjectsFromLeadingWildcards() {
         add("#", Qos.AT_MOST_ONCE, 0);
         add("+/b", Qos.AT_MOST_ONCE, 0);
-        Subscribed named = add("$a/+", Qos.AT_MOST_ONCE, 0);
+        ActiveSubscription named = add("$a/+", Qos.AT_MOST_ONCE, 0);
 
         assertThat(matching("$a.b")).containsExactly(named);
     }
@@ -83,11 +83,11 @@ class SubscriptionTableTest {
 
     @Test
     void shouldKeepAStartUntilAllItsPartitionsHaveReachedIt() {
-        Subscribed subscribed = subscribed("a", Qos.AT_LEAST_ONCE, 7);
+        ActiveSubscription subscribed = subscribed("a", Qos.AT_LEAST_ONCE, 7);
         subscribed.starts = Map.of(1L, List.of(5L, 5L), 2L, List.of(3L));
 
         subscribed.reached(Map.of(1L, List.of(9L, 4L), 2L, List.of(3L)));
-        Subscribed resumed = Subscribed.of(subscribed.toStored());
+        ActiveSubscription resumed = ActiveSubscription.of(subscribed.toStored());
 
         assertThat(resumed.options).isEqualTo(subscribed.options);
         assertThat(resumed.starts).isEqualTo(Map.of(1L, List.of(5L, 5L)));
@@ -96,7 +96,7 @@ class SubscriptionTableTest {
     @Test
     void shouldWriteOnlyThePageThatHasChangedAndFillItAgain() {
         hasPages = true;
-        List<Subscribed> all = IntStream.range(0, 2_000)
+        List<ActiveSubscription> all = IntStream.range(0, 2_000)
                 .mapToObj(i -> add("a/+/" + i, Qos.AT_LEAST_ONCE, 0))
                 .toList();
 

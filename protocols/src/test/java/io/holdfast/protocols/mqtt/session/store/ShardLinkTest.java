@@ -24,7 +24,7 @@ import io.holdfast.internal.v1.WriteSessionsResponse;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.SteppedTime;
-import io.holdfast.protocols.mqtt.session.client.Ending;
+import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.Publication;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.record.LogRecord;
@@ -59,7 +59,7 @@ class ShardLinkTest {
     private final Shard shard = new Shard();
     private final ShardLink link =
             new ShardLink(new ShardLink.Settings(1, () -> QUOTA, 1000, new Homes()), shard, time, time);
-    private final List<Ending> endings = new ArrayList<>();
+    private final List<DisconnectReason> endings = new ArrayList<>();
 
     @Test
     void shouldSendWaitingClaimsInOneBatch() {
@@ -98,7 +98,7 @@ class ShardLinkTest {
 
         time.pass(ShardLink.PATIENCE);
 
-        assertThat(endings).containsExactly(Ending.UNAVAILABLE);
+        assertThat(endings).containsExactly(DisconnectReason.UNAVAILABLE);
         assertThat(saved).isCompletedExceptionally();
     }
 
@@ -109,7 +109,7 @@ class ShardLinkTest {
 
         OwnedSession again = connect();
 
-        assertThat(endings).containsExactly(Ending.UNAVAILABLE);
+        assertThat(endings).containsExactly(DisconnectReason.UNAVAILABLE);
         assertThat(again.isResumed()).isTrue();
         assertThat(link.sessions()).containsExactly(again);
     }
@@ -122,7 +122,7 @@ class ShardLinkTest {
 
         time.pass(Duration.ofSeconds(1));
 
-        assertThat(endings).containsExactly(Ending.TAKEN_OVER);
+        assertThat(endings).containsExactly(DisconnectReason.TAKEN_OVER);
     }
 
     @Test
@@ -163,7 +163,7 @@ class ShardLinkTest {
         time.pass(OutboxWatch.PATIENCE.plusSeconds(2));
 
         assertThat(received).isCompletedExceptionally();
-        assertThat(endings).containsExactly(Ending.UNAVAILABLE);
+        assertThat(endings).containsExactly(DisconnectReason.UNAVAILABLE);
     }
 
     @Test
@@ -179,7 +179,7 @@ class ShardLinkTest {
 
         assertThat(repeated).isCompletedExceptionally();
         assertThat(shard.table.outboxCount()).isZero();
-        assertThat(endings).containsExactly(Ending.UNAVAILABLE);
+        assertThat(endings).containsExactly(DisconnectReason.UNAVAILABLE);
     }
 
     @Test

@@ -1,0 +1,64 @@
+package io.holdfast.consensus.engine;
+
+import io.holdfast.consensus.raft.GroupId;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Which loop of a node runs a group. A replica stays with the journal that has its log and its votes, so nothing else is stored. Once a
+ * replica has a loop, it has the same one until the node stops. Loops count from 0. Any thread.
+ */
+public final class LoopAssignment {
+    private final int count;
+    private final BooleanSupplier maySpread;
+    /** Replicas whose loop does not follow from their id. */
+    private final Map<GroupId, Integer> fixed = new ConcurrentHashMap<>();
+
+    private volatile boolean spreads;
+
+    /**
+     * @param count number of loops for new replicas
+     * @param maySpread false while an earlier version may open the data directory, because that reads only the first journal
+     */
+    public LoopAssignment(int count, BooleanSupplier maySpread) {
+        this.count = count;
+        this.maySpread = maySpread;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** Records that the journal of this loop has a log of the group. Call it before any other method. */
+    void found(GroupId group, int loop) throws IOException {
+        Integer other = fixed.putIfAbsent(group, loop);
+        if (other != null) {
+            throw new IOException("the journals " + (other + 1) + " and " + (loop + 1) + " both have a log of " + group
+                    + ", so they are not of the same time. Move the data directory away, and let the node copy its"
+                    + " replicas from other nodes");
+        }
+    }
+
+    /** The loop for a replica on this node. */
+    synchronized int choose(GroupId group) {
+        if (count > 1 && !spreads) {
+            spreads = maySpread.getAsBoolean();
+            if (!spreads) {
+                fixed.putIfAbsent(group, 0);
+            }
+        }
+        return of(group);
+    }
+
+    /** The loop for the messages of a group. If the node has no replica of it yet, {@link #choose} may name another one. */
+    int of(GroupId group) {
+        Integer loop = fixed.get(group);
+        if (loop != null) {
+            return loop;
+        }
+        // Nodes with the same number of loops agree, so a message arrives on the thread that needs it.
+        return spreads ? Math.floorMod(group.topicId() + group.partition(), count) : 0;
+    }
+}

@@ -1,0 +1,98 @@
+package io.holdfast.consensus.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.consensus.WakeUps;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class InlineApplierTest {
+    private final List<String> events = new ArrayList<>();
+    private final Runnable wakeConnection = () -> events.add("wake");
+    private long nowNanos;
+    private final AtomicInteger pauses = new AtomicInteger();
+    private final InlineApplier portions = new InlineApplier(() -> nowNanos, pauses);
+
+    @Test
+    void shouldApplyWhatCallersAwaitFirstAndWakeThemOnce() {
+        add("follower", false, 1);
+        add("a", true, 1);
+        add("b", true, 1);
+
+        assertThat(portions.applyAwaited()).isTrue();
+        assertThat(portions.applyAwaited()).isFalse();
+        events.add("flush");
+        portions.finishTurn();
+
+        assertThat(events).containsExactly("a", "b", "wake", "flush", "follower");
+    }
+
+    @Test
+    void shouldLeaveToWorkersWhatDoesNotFitIntoTheTurn() {
+        add("a", true, InlineApplier.NANOS_PER_TURN / 2);
+        add("b", false, InlineApplier.NANOS_PER_TURN / 2);
+        add("c", false, 1);
+        portions.applyAwaited();
+        nowNanos += 10 * InlineApplier.NANOS_PER_TURN; // the flush
+        portions.finishTurn();
+
+        add("d", false, 1);
+        portions.finishTurn();
+
+        assertThat(events).containsExactly("a", "wake", "b", "worker c", "d");
+    }
+
+    @Test
+    void shouldApplyNothingWhileAnyReplicaCopies() {
+        add("a", true, 1);
+        portions.pause();
+        portions.pause();
+        portions.resume();
+        add("b", false, 1);
+        portions.resume();
+        add("c", false, 1);
+        portions.finishTurn();
+
+        assertThat(events).containsExactly("worker a", "worker b", "c");
+    }
+
+    @Test
+    void shouldApplyNothingWhileAReplicaOfAnotherLoopCopies() {
+        InlineApplier otherLoop = new InlineApplier(() -> nowNanos, pauses);
+        add("a", true, 1);
+        otherLoop.pause();
+        add("b", false, 1);
+        portions.finishTurn();
+        otherLoop.resume();
+        add("c", false, 1);
+        portions.finishTurn();
+
+        assertThat(events).containsExactlyInAnyOrder("worker a", "worker b", "c");
+    }
+
+    private void add(String name, boolean isAwaited, long nanos) {
+        portions.add(new InlineApplier.Portion() {
+            @Override
+            public boolean isAwaited() {
+                return isAwaited;
+            }
+
+            @Override
+            public boolean tryApply() {
+                events.add(name);
+                nowNanos += nanos;
+                if (isAwaited) {
+                    WakeUps.wake(wakeConnection);
+                }
+                return true;
+            }
+
+            @Override
+            public void handOver() {
+                events.add("worker " + name);
+            }
+        });
+    }
+}

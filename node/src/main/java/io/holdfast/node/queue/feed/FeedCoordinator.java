@@ -1,0 +1,434 @@
+package io.holdfast.node.queue.feed;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.AcquireTerms;
+import io.holdfast.consensus.queue.LeasedRecord;
+import io.holdfast.consensus.queue.MemberDemand;
+import io.holdfast.consensus.queue.NonExpiringLeases;
+import io.holdfast.consensus.queue.ReplicaQueues;
+import io.holdfast.internal.v1.AttendRequest;
+import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.Attendance;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.HeldLeases;
+import io.holdfast.internal.v1.LeasedRange;
+import io.holdfast.internal.v1.QueueSeal;
+import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.SealQueueRequest;
+import io.holdfast.internal.v1.TakeMode;
+import io.holdfast.internal.v1.TakeRequest;
+import io.holdfast.internal.v1.TakeResponse;
+import io.holdfast.internal.v1.TakenRecord;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.QueueOrder;
+import io.holdfast.v1.QueuePartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the feeds of one group at the leader of one partition. It outlasts hibernation, and is not stored: in each term it first asks all
+ * nodes for their feeds, and each feed for the leases that it knows of. Any thread.
+ */
+final class FeedCoordinator {
+    /** Shorter than the silence after which the member of an exclusive group loses its turn. */
+    private static final Duration WAIT = Duration.ofSeconds(5);
+
+    /** A feed with consumers calls much more often. */
+    private static final int SILENT_TICKS_MAX = 60;
+
+    private static final TakeResponse NEEDS_HELD =
+            TakeResponse.newBuilder().setNeedsHeld(true).build();
+
+    /** The rest of the node. */
+    interface Surroundings {
+        /** The group with its current settings. */
+        GroupRow group();
+
+        /** Never fails. Has the answers of the nodes that gave one. */
+        CompletableFuture<Map<Integer, RollCallResponse>> rollCall();
+
+        boolean isGone(String member);
+
+        /** Releases the leases of the feeds that have gone. */
+        CompletableFuture<Void> releaseGone(ReplicaQueues queues);
+
+        CompletableFuture<?> lastConsumerLeft();
+    }
+
+    private final long groupId;
+    private final PartitionReplica replica;
+    private final Surroundings node;
+    private final Serial serial;
+    private final FeedStates seats = new FeedStates();
+    private final FeedScheduler turns;
+
+    /** Calls that wait for the roll call. */
+    private final List<Runnable> delayed = new ArrayList<>();
+
+    private long term = -1;
+    private boolean isCallingRoll;
+    private boolean isSealing;
+    private boolean hadConsumers;
+    private long usedNanos;
+
+    /** The seat that has the turn of an exclusive group at the coordinator. */
+    private @Nullable FeedState active;
+
+    FeedCoordinator(long groupId, PartitionReplica replica, Surroundings node, Serial serial) {
+        this.groupId = groupId;
+        this.replica = replica;
+        this.node = node;
+        this.serial = serial;
+        turns = new FeedScheduler(new Coordinator(), serial);
+        usedNanos = serial.nanoTime();
+    }
+
+    PartitionReplica replica() {
+        return replica;
+    }
+
+    CompletableFuture<AttendResponse> attend(AttendRequest request) {
+        return call(() -> {
+            Attendance attendance = request.getAttendance();
+            FeedState seat = seats.of(attendance.getMember());
+            if (request.getPartition() == 0 && seats.conflicts(attendance)) {
+                return CompletableFuture.completedFuture(
+                        AttendResponse.newBuilder().setConflict(true).build());
+            }
+            if (attendance.getVersion() >= seat.attendance.getVersion()) {
+                noteDemand(seat, attendance);
+                seat.attendance = attendance;
+            }
+            hadConsumers |= request.getConsumerLeft();
+            CompletableFuture<?> noted = consumersChanged();
+            CompletableFuture<Boolean> isReconciled = request.hasHeld()
+                    ? reconcile(seat, request.getHeld())
+                    : CompletableFuture.completedFuture(seat.isReconciled);
+            return noted.thenCombine(
+                    isReconciled,
+                    (ok, is) -> AttendResponse.newBuilder().setNeedsHeld(!is).build());
+        });
+    }
+
+    /** A new consumer gets the records that arrive before its first request, even if they would expire at once. */
+    private void noteDemand(FeedState seat, Attendance next) {
+        MemberDemand demand = replica.queues().coordinator().demand();
+        if (next.getConsumers() == 0) {
+            demand.left(groupId, seat.member);
+        } else if (next.getConsumers() > seat.attendance.getConsumers()) {
+            demand.expect(groupId, seat.member);
+        }
+    }
+
+    /** Releases the leases whose answers the feed has never received. Completes with false if a later list has replaced this one. */
+    private CompletableFuture<Boolean> reconcile(FeedState seat, HeldLeases held) {
+        if (held.getEpoch() <= seat.epoch) {
+            return CompletableFuture.completedFuture(false);
+        }
+        seat.epoch = held.getEpoch();
+        seat.isReconciled = false;
+        turns.end((other, take) -> other == seat);
+        long begunTerm = term;
+        CompletableFuture<Void> released =
+                seat.busy.thenCompose(ok -> barrier()).thenCompose(ok -> releaseUnknown(seat, held));
+        seat.busyWith(released);
+        return released.thenApplyAsync(
+                ok -> {
+                    boolean isCurrent = seat.epoch == held.getEpoch() && term == begunTerm;
+                    seat.isReconciled |= isCurrent;
+                    return isCurrent;
+                },
+                serial::submit);
+    }
+
+    private CompletableFuture<Void> releaseUnknown(FeedState seat, HeldLeases held) {
+        List<LeasedRange> unknown = kept().leasesOf(holder(seat), held.getLeasesList());
+        return unknown.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : replica.queues().whenActive().thenCompose(ok -> kept().release(groupId, unknown, true));
+    }
+
+    CompletableFuture<TakeResponse> take(TakeRequest request) {
+        return call(() -> {
+            FeedState seat = seats.of(request.getMember());
+            if (!seat.isReconciled || seat.epoch != request.getEpoch()) {
+                return CompletableFuture.completedFuture(NEEDS_HELD);
+            }
+            if (isOutdated(seat, request)) {
+                return CompletableFuture.completedFuture(TakeResponse.getDefaultInstance());
+            }
+            usedNanos = serial.nanoTime();
+            CompletableFuture<List<LeasedRecord>> leased = turns.take(seat, request);
+            seat.busyWith(leased);
+            return leased.handle((records, failure) -> {
+                if (failure == null) {
+                    return response(seat, request, records);
+                }
+                long needed = AcquireTerms.neededBytes(failure);
+                if (needed == 0) {
+                    throw new CompletionException(failure);
+                }
+                return response(seat, request, List.of()).toBuilder()
+                        .setNeededBytes(needed)
+                        .build();
+            });
+        });
+    }
+
+    private static boolean isOutdated(FeedState seat, TakeRequest take) {
+        return take.getMode() != TakeMode.TAKE_MODE_GET && take.getVersion() < seat.attendance.getVersion();
+    }
+
+    private TakeResponse response(FeedState seat, TakeRequest request, List<LeasedRecord> records) {
+        TakeResponse.Builder response = TakeResponse.newBuilder();
+        for (LeasedRecord leased : records) {
+            response.addRecords(TakenRecord.newBuilder()
+                    .setOffset(leased.offset())
+                    .setLeaseId(leased.leaseId())
+                    .setDelivered(leased.delivered())
+                    .setRecord(RecordConversion.toApi(leased.record())));
+        }
+        if (isExclusive() && seat != active) {
+            kept().left(holder(seat)); // a get takes the turn even if it finds nothing
+        }
+        if (records.isEmpty()) {
+            return response.build();
+        }
+        if (isExclusive()) {
+            response.setActiveId(seat == active ? seat.attendance.getCandidate().getId() : Feed.NOBODY);
+        }
+        return request.getMode() == TakeMode.TAKE_MODE_GET
+                ? response.setRemaining(progress().getReady()).build()
+                : response.setHasMore(kept().hasReady(groupId)).build();
+    }
+
+    CompletableFuture<QueueCounts> counts(boolean isUse) {
+        return barrier()
+                .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId))
+                .thenCompose(ok -> replica.queues().coordinator().sweeps().whenSwept(groupId))
+                .thenCompose(ok -> countNow(isUse));
+    }
+
+    /** Like {@link #counts}, without a sweep, which would decode the backlog. */
+    CompletableFuture<QueueCounts> use() {
+        return barrier().thenCompose(ok -> countNow(false));
+    }
+
+    private CompletableFuture<QueueCounts> countNow(boolean isUse) {
+        return call(() -> {
+            long now = serial.nanoTime();
+            usedNanos = isUse || seats.consumers() > 0 ? now : usedNanos;
+            QueuePartition progress = progress();
+            return CompletableFuture.completedFuture(QueueCounts.newBuilder()
+                    .setReady(progress.getReady())
+                    .setHeld(progress.getLeased())
+                    .setConsumers(seats.consumers())
+                    .setUnusedFor(Durations.fromNanos(now - usedNanos))
+                    .build());
+        });
+    }
+
+    /** Completes with whether the queue is sealed. From the check of its use on, it serves no call, so no client can come in between. */
+    CompletableFuture<Boolean> seal(SealQueueRequest request) {
+        if (isSealed()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return replica.queues().whenActive().thenCompose(ok -> barrier()).thenCompose(ok -> {
+            if (!request.getIfEmpty()) {
+                return sealIfUnused(request, QueueSeal.getDefaultInstance());
+            }
+            QueueSeal seal =
+                    QueueSeal.newBuilder().setLogEnd(replica.stableOffset()).build();
+            return counts(false)
+                    .thenCompose(counts -> counts.getReady() > 0
+                            ? CompletableFuture.completedFuture(false)
+                            : sealIfUnused(request, seal));
+        });
+    }
+
+    private CompletableFuture<Boolean> sealIfUnused(SealQueueRequest request, QueueSeal seal) {
+        return call(() -> {
+            long unusedMs = TimeUnit.NANOSECONDS.toMillis(serial.nanoTime() - usedNanos);
+            if (request.hasUnusedMs() && (seats.consumers() > 0 || unusedMs < request.getUnusedMs())) {
+                return CompletableFuture.completedFuture(false);
+            }
+            CompletableFuture<?> written = replica.queues().seal(groupId, seal, term);
+            isSealing = true;
+            return written.whenCompleteAsync((ok, failure) -> isSealing = false, serial::submit)
+                    .thenApply(ok -> isSealed());
+        });
+    }
+
+    private boolean isSealed() {
+        return replica.queues().sealedGroupId() == groupId;
+    }
+
+    /** Call it about once per second. */
+    void tick() {
+        serial.run(() -> {
+            if (!isCallingRoll) {
+                seats.all().forEach(seat -> seat.silentTicks++);
+                removeGone();
+                turns.endOlderThan(WAIT);
+            }
+        });
+    }
+
+    /** Sends the waiting feeds away, because this node no longer leads, or the group was deleted. */
+    void close() {
+        serial.run(() -> turns.end((seat, take) -> true));
+    }
+
+    // ---- the feeds
+
+    /** Runs work as a task, when the feeds of this term are known. */
+    private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<T> result = turn.thenCompose(ok -> {
+            if (isSealing || isSealed()) {
+                replica.queues().whenActive(); // the leader of an open partition completes the deletion
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: the queue is being deleted");
+            }
+            removeGone();
+            return work.get();
+        });
+        serial.run(() -> {
+            if (!isCallingRoll && replica.queues().term() != term) {
+                callRoll();
+            }
+            if (isCallingRoll) {
+                delayed.add(() -> turn.complete(null));
+            } else {
+                turn.complete(null);
+            }
+        });
+        return result;
+    }
+
+    private void callRoll() {
+        term = replica.queues().term();
+        isCallingRoll = true;
+        seats.all().forEach(seat -> seat.isReconciled = false);
+        turns.end((seat, take) -> true);
+        // After a restart, the messages of the earlier process come before later ones.
+        CompletableFuture<Void> released =
+                barrier().thenCompose(ok -> node.releaseGone(replica.queues())).exceptionally(leftToTheSweep -> null);
+        node.rollCall()
+                .thenCombine(released, (answers, ok) -> answers)
+                .thenAccept(answers -> serial.run(() -> {
+                    answers.forEach(this::answered);
+                    isCallingRoll = false;
+                    List<Runnable> calls = List.copyOf(delayed);
+                    delayed.clear();
+                    consumersChanged();
+                    calls.forEach(Runnable::run);
+                }));
+    }
+
+    private void answered(int nodeId, RollCallResponse answer) {
+        Attendance attendance = answer.getAttendance();
+        for (FeedState seat : seats.all()) {
+            FeedName name = FeedName.parse(seat.member);
+            if (name != null && name.node() == nodeId && !seat.member.equals(attendance.getMember())) {
+                seat.attendance = Attendance.getDefaultInstance();
+            }
+        }
+        if (answer.hasAttendance()) {
+            FeedState seat = seats.of(attendance.getMember());
+            if (attendance.getVersion() >= seat.attendance.getVersion()) {
+                seat.attendance = attendance;
+                if (answer.getActive()) {
+                    seats.resume(seat);
+                }
+            }
+        }
+    }
+
+    private void removeGone() {
+        for (FeedState seat : seats.all()) {
+            if (seat.silentTicks > SILENT_TICKS_MAX || node.isGone(seat.member)) {
+                seats.remove(seat);
+                turns.end((other, take) -> other == seat);
+                consumersChanged();
+            }
+        }
+    }
+
+    /** Completes when the consequences are carried out. It never fails. */
+    private CompletableFuture<?> consumersChanged() {
+        FeedState before = active;
+        active = seats.active();
+        turns.end(FeedCoordinator::isOutdated);
+        if (before != null && before != active) {
+            before.busy.thenRun(() -> kept().left(holder(before)));
+        }
+        boolean hasConsumers = seats.consumers() > 0;
+        boolean hasLastLeft = hadConsumers && !hasConsumers;
+        usedNanos = hadConsumers || hasConsumers ? serial.nanoTime() : usedNanos;
+        hadConsumers = hasConsumers;
+        return hasLastLeft ? node.lastConsumerLeft() : CompletableFuture.completedFuture(null);
+    }
+
+    // ---- the partition
+
+    private CompletableFuture<?> barrier() {
+        return GrpcFutures.outsideRequest(() -> Serial.caught(replica::quietBarrier));
+    }
+
+    private boolean isExclusive() {
+        return node.group().getConfig().getOrder() == QueueOrder.QUEUE_ORDER_EXCLUSIVE;
+    }
+
+    private QueuePartition progress() {
+        return replica.queues().coordinator().views().counts(groupId);
+    }
+
+    private NonExpiringLeases kept() {
+        return replica.queues().coordinator().kept();
+    }
+
+    private NonExpiringLeases.Holder holder(FeedState seat) {
+        return new NonExpiringLeases.Holder(groupId, seat.member);
+    }
+
+    private final class Coordinator implements FeedScheduler.Source {
+        @Override
+        public CompletableFuture<List<LeasedRecord>> acquire(String member, AcquireTerms terms, boolean early) {
+            return GrpcFutures.outsideRequest(
+                    () -> Serial.caught(() -> replica.queues().acquire(groupId, member, terms, early)));
+        }
+
+        @Override
+        public CompletableFuture<List<LeasedRecord>> whenReady(String member, AcquireTerms terms) {
+            return Serial.caught(() -> replica.queues().whenReady(groupId, member, terms));
+        }
+
+        @Override
+        public void endWait(CompletableFuture<List<LeasedRecord>> wait) {
+            kept().endWait(wait);
+        }
+
+        @Override
+        public boolean mayTake(FeedState seat) {
+            return seat == active || !isExclusive();
+        }
+
+        @Override
+        public boolean limitsMembers() {
+            return node.group().getConfig().getMemberInFlightMax() > 0;
+        }
+    }
+}

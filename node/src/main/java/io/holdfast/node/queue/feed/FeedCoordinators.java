@@ -1,0 +1,269 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.NonExpiringLeases;
+import io.holdfast.consensus.queue.ReplicaQueues;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.AttendRequest;
+import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.CountQueueRequest;
+import io.holdfast.internal.v1.CountQueueResponse;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.QueueFeedServiceGrpc;
+import io.holdfast.internal.v1.RollCallRequest;
+import io.holdfast.internal.v1.RollCallResponse;
+import io.holdfast.internal.v1.SealQueueRequest;
+import io.holdfast.internal.v1.SealQueueResponse;
+import io.holdfast.internal.v1.TakeRequest;
+import io.holdfast.internal.v1.TakeResponse;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.queue.LocalQueues;
+import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.QueueCounts;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The desks of the partitions that this node leads. Any thread; a call at another partition fails with NOT_LEADER. */
+final class FeedCoordinators {
+    private static final Logger LOG = LoggerFactory.getLogger(FeedCoordinators.class);
+    private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A node that has missed one ping may be there again. If it is not, deliveries wait so long. */
+    private static final Duration SILENT_NODE_TIMEOUT = Duration.ofMillis(250);
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final NodeContext node;
+    private final ClusterState state;
+    private final LocalQueues queues;
+    private final FeedFailureDetector gone;
+    private final Function<RollCallRequest, RollCallResponse> ownFeeds;
+    private final Function<GroupRow, CompletableFuture<?>> deleteQueue;
+    private final Timer timer;
+    private final Map<Place, FeedCoordinator> desks = new ConcurrentHashMap<>();
+    /** Ids of the sealed groups that {@link #tick} is deleting. */
+    private final Set<Long> deleting = ConcurrentHashMap.newKeySet();
+
+    private record Place(long groupId, int partition) {}
+
+    FeedCoordinators(
+            NodeContext node,
+            LocalQueues queues,
+            FeedFailureDetector gone,
+            Function<RollCallRequest, RollCallResponse> ownFeeds,
+            Function<GroupRow, CompletableFuture<?>> deleteQueue) {
+        this.node = node;
+        this.state = node.state();
+        this.queues = queues;
+        this.gone = gone;
+        this.ownFeeds = ownFeeds;
+        this.deleteQueue = deleteQueue;
+        timer = Timer.of(node.timer(), node.executor());
+    }
+
+    /** The operations that other nodes call. */
+    ApiService service() {
+        return ApiService.of(QueueFeedServiceGrpc.getServiceDescriptor())
+                .unary(QueueFeedServiceGrpc.getAttendMethod(), (context, request) -> attend(request))
+                .unary(QueueFeedServiceGrpc.getTakeMethod(), (context, request) -> take(request))
+                .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request))
+                .unary(QueueFeedServiceGrpc.getSealQueueMethod(), (context, request) -> seal(request))
+                .unary(
+                        QueueFeedServiceGrpc.getRollCallMethod(),
+                        (context, request) -> CompletableFuture.completedFuture(ownFeeds.apply(request)))
+                .build();
+    }
+
+    CompletableFuture<AttendResponse> attend(AttendRequest request) {
+        return deskFor(request.getAttendance().getMember(), request.getGroupId(), request.getPartition())
+                .attend(request);
+    }
+
+    CompletableFuture<TakeResponse> take(TakeRequest request) {
+        return deskFor(request.getMember(), request.getGroupId(), request.getPartition())
+                .take(request)
+                .thenApply(taken -> {
+                    queues.countAcquired(taken.getRecordsCount());
+                    return taken;
+                });
+    }
+
+    CompletableFuture<CountQueueResponse> count(CountQueueRequest request) {
+        FeedCoordinator desk = desk(request.getGroupId(), request.getPartition());
+        return count(desk, request)
+                .thenApply(counts ->
+                        CountQueueResponse.newBuilder().setCounts(counts).build());
+    }
+
+    private CompletableFuture<QueueCounts> count(FeedCoordinator desk, CountQueueRequest request) {
+        if (request.getClosesIfEmpty()) {
+            return countAndClose(desk);
+        }
+        return request.getOnlyUse() ? desk.use() : desk.counts(request.getIsUse());
+    }
+
+    private CompletableFuture<QueueCounts> countAndClose(FeedCoordinator desk) {
+        PartitionReplica replica = desk.replica();
+        Runnable reopen = queues.closing().hold(replica.group().group());
+        long stable = replica.stableOffset();
+        long undecided = replica.highWatermark() - stable;
+        return desk.counts(false)
+                .thenApply(counts -> counts.toBuilder()
+                        .setReady(counts.getReady() + undecided)
+                        .build())
+                .whenComplete((counts, failure) -> {
+                    if (failure != null || counts.getReady() > 0) {
+                        reopen.run();
+                    }
+                });
+    }
+
+    CompletableFuture<SealQueueResponse> seal(SealQueueRequest request) {
+        return desk(request.getGroupId(), 0)
+                .seal(request)
+                .thenApply(isSealed ->
+                        SealQueueResponse.newBuilder().setSealed(isSealed).build());
+    }
+
+    private FeedCoordinator deskFor(String member, long groupId, int partition) {
+        FeedCoordinator desk = desk(groupId, partition);
+        gone.called(desk.replica().group().group(), new NonExpiringLeases.Holder(groupId, member));
+        return desk;
+    }
+
+    private FeedCoordinator desk(long groupId, int partition) {
+        GroupRow group = state.queueGroup(groupId);
+        PartitionReplica replica = queues.leader(group, partition);
+        Place place = new Place(groupId, partition);
+        FeedCoordinator known = desks.get(place);
+        if (known != null && known.replica() == replica) {
+            return known;
+        }
+        if (known != null && desks.remove(place, known)) {
+            known.close();
+        }
+        return desks.computeIfAbsent(
+                place,
+                absent -> new FeedCoordinator(
+                        groupId, replica, new Surroundings(group, partition), new Serial(node.executor(), timer)));
+    }
+
+    /** Call it about once per second. */
+    void tick() {
+        desks.forEach((place, desk) -> {
+            GroupId partition = desk.replica().group().group();
+            // A partition that hibernates or wakes up has no ready leader for a moment, and keeps its desks.
+            if (state.image().groups().get(place.groupId) != null
+                    && state.replica(partition) == desk.replica()
+                    && state.leader(partition) == state.nodeId()) {
+                desk.tick();
+            } else if (desks.remove(place, desk)) {
+                desk.close();
+            }
+        });
+        state.openReplicas().forEach(this::deleteSealed);
+    }
+
+    /** The node that has asked for a seal can fail before it deletes the queue. */
+    private void deleteSealed(PartitionReplica replica) {
+        try {
+            GroupRow group = state.image().groups().get(replica.queues().sealedGroupId());
+            if (group != null && state.leads(replica) && deleting.add(group.getGroupId())) {
+                deleteQueue.apply(group).thenRun(() -> deleting.remove(group.getGroupId()));
+            }
+        } catch (Refusal closedMeanwhile) {
+            // The next leader continues.
+        }
+    }
+
+    private final class Surroundings implements FeedCoordinator.Surroundings {
+        private final GroupRow first;
+        private final int partition;
+
+        Surroundings(GroupRow first, int partition) {
+            this.first = first;
+            this.partition = partition;
+        }
+
+        @Override
+        public GroupRow group() {
+            GroupRow current = state.image().groups().get(first.getGroupId());
+            return current == null ? first : current;
+        }
+
+        @Override
+        public CompletableFuture<Map<Integer, RollCallResponse>> rollCall() {
+            RollCallRequest request = RollCallRequest.newBuilder()
+                    .setGroupId(first.getGroupId())
+                    .setPartition(partition)
+                    .build();
+            Map<Integer, RollCallResponse> answers = new ConcurrentHashMap<>();
+            return CompletableFuture.allOf(state.image().nodes().keySet().stream()
+                            .map(id -> ask(id, request).thenAccept(answer -> answers.put(id, answer)))
+                            .toArray(CompletableFuture[]::new))
+                    .handle((ok, someFailed) -> answers); // a feed that was missed attends within seconds
+        }
+
+        private CompletableFuture<RollCallResponse> ask(int id, RollCallRequest request) {
+            return GrpcFutures.outsideRequest(() -> Serial.caught(() -> node.forwarder()
+                    .runOn(
+                            node.ownRequest().withDeadline(state.isDown(id) ? SILENT_NODE_TIMEOUT : ROLL_CALL_TIMEOUT),
+                            id,
+                            () -> CompletableFuture.completedFuture(ownFeeds.apply(request)),
+                            channel ->
+                                    QueueFeedServiceGrpc.newFutureStub(channel).rollCall(request))));
+        }
+
+        @Override
+        public boolean isGone(String member) {
+            return gone.isGone(member);
+        }
+
+        @Override
+        public CompletableFuture<Void> releaseGone(ReplicaQueues replica) {
+            return gone.release(replica);
+        }
+
+        /**
+         * Checks first, which confirms that this node still leads: to a leader that is cut off, all other feeds seem to have gone. After a
+         * failure, it tries again as long as this node leads.
+         */
+        @Override
+        public CompletableFuture<?> lastConsumerLeft() {
+            FeedCoordinator desk = desks.get(new Place(first.getGroupId(), partition));
+            DeclaredQueue queue = state.image().namespaces().queueOf(first);
+            if (partition != 0
+                    || desk == null
+                    || queue == null
+                    || !queue.getDeclaration().getAutoDelete()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            CompletableFuture<Boolean> isUnused = Serial.caught(() -> state.image()
+                            .supports(FeatureLevel.THIRD)
+                    ? desk.seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
+                    : desk.counts(false).thenApply(counts -> counts.getConsumers() == 0));
+            return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
+                LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
+                timer.schedule(this::lastConsumerLeft, RETRY_NANOS);
+                return null;
+            });
+        }
+
+        private CompletableFuture<Void> deleteIf(boolean isUnused) {
+            return isUnused ? deleteQueue.apply(group()).thenAccept(ok -> {}) : CompletableFuture.completedFuture(null);
+        }
+    }
+}

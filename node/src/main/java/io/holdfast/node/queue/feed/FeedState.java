@@ -1,0 +1,35 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.internal.v1.Attendance;
+import java.util.concurrent.CompletableFuture;
+
+/** What the leader of a partition knows about one feed. Only the tasks of its {@link FeedCoordinator} use it. */
+final class FeedState {
+    final String member;
+
+    Attendance attendance = Attendance.getDefaultInstance();
+
+    /** Of the latest list of held leases. */
+    long epoch;
+
+    /** Whether the feed knows of all its leases, as far as this leader can tell. */
+    boolean isReconciled;
+
+    /** Completes when all calls so far that can lease or release records for the feed have ended. It never fails. */
+    CompletableFuture<?> busy = CompletableFuture.completedFuture(null);
+
+    /** The seat with the lowest value has waited longest for records. */
+    long servedTurn;
+
+    /** Ticks since the last call. Unlike time, they do not pass while this node is paused. */
+    int silentTicks;
+
+    FeedState(String member) {
+        this.member = member;
+    }
+
+    void busyWith(CompletableFuture<?> call) {
+        CompletableFuture<?> ended = call.handle((result, failure) -> null);
+        busy = busy.isDone() ? ended : CompletableFuture.allOf(busy, ended);
+    }
+}

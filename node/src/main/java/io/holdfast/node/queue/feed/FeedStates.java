@@ -1,0 +1,72 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.internal.v1.Attendance;
+import io.holdfast.internal.v1.Candidate;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The feeds of a group at the leader of one partition, and the rules between their consumers. Not stored, and not thread-safe. */
+final class FeedStates {
+    /** Also among the consumers of one feed. */
+    static final Comparator<Candidate> NEXT_ACTIVE =
+            Comparator.comparingInt(Candidate::getPriority).reversed().thenComparingLong(Candidate::getSinceMs);
+
+    private final Map<String, FeedState> seats = new LinkedHashMap<>();
+
+    private @Nullable FeedState active;
+    private long activeId;
+
+    /** The seat of a feed that has given a sign of life. */
+    FeedState of(String member) {
+        FeedState seat = seats.computeIfAbsent(member, FeedState::new);
+        seat.silentTicks = 0;
+        return seat;
+    }
+
+    List<FeedState> all() {
+        return List.copyOf(seats.values());
+    }
+
+    void remove(FeedState seat) {
+        seats.remove(seat.member);
+        seat.attendance = Attendance.getDefaultInstance();
+        seat.isReconciled = false;
+    }
+
+    int consumers() {
+        return seats.values().stream()
+                .mapToInt(seat -> seat.attendance.getConsumers())
+                .sum();
+    }
+
+    /** Whether an exclusive consumer would meet another consumer. */
+    boolean conflicts(Attendance attendance) {
+        return attendance.getConsumers() > 0
+                && seats.values().stream()
+                        .anyMatch(other -> !other.member.equals(attendance.getMember())
+                                && other.attendance.getConsumers() > 0
+                                && (attendance.getExclusive() || other.attendance.getExclusive()));
+    }
+
+    /** Continues with the single active consumer that an earlier leader has chosen. */
+    void resume(FeedState seat) {
+        active = seat;
+        activeId = seat.attendance.getCandidate().getId();
+    }
+
+    /** The seat of the single active consumer; null without consumers. Another one is chosen only when that consumer has left. */
+    @Nullable
+    FeedState active() {
+        if (active == null || active.attendance.getCandidate().getId() != activeId) {
+            active = null;
+            seats.values().stream()
+                    .filter(seat -> seat.attendance.hasCandidate())
+                    .min(Comparator.comparing(seat -> seat.attendance.getCandidate(), NEXT_ACTIVE))
+                    .ifPresent(this::resume);
+        }
+        return active;
+    }
+}

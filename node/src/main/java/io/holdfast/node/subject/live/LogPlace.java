@@ -1,4 +1,0 @@
-package io.holdfast.node.subject.live;
-
-/** Where a topic has stored a record. */
-public record LogPlace(long topicId, int partition, long offset) {}

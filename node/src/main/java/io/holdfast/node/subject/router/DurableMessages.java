@@ -1,0 +1,121 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.live.LiveMessage.Origin;
+import io.holdfast.node.subject.live.RecordLocation;
+import io.holdfast.node.subject.router.SubjectDestinations.Destination;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.PublishResult;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The messages of one session that are stored even without a home: then in the {@link FallbackTopic}. Its owner takes the steps one by one,
+ * because it has work of its own between them. One thread at a time, the one that publishes for the session.
+ */
+public final class DurableMessages {
+    private final Router router;
+    private final RouterSession sender;
+    private final SubjectDestinations destinations;
+    private final SessionWrites writes;
+    private final SessionStores stores;
+    private final PublisherBackpressure pauses;
+
+    DurableMessages(
+            Router router,
+            RouterSession sender,
+            SubjectDestinations destinations,
+            SessionWrites writes,
+            SessionStores stores,
+            PublisherBackpressure pauses) {
+        this.router = router;
+        this.sender = sender;
+        this.destinations = destinations;
+        this.writes = writes;
+        this.stores = stores;
+        this.pauses = pauses;
+    }
+
+    /** Throws a refusal if the user may not publish to the subject. */
+    public boolean hasHome(Subject subject) {
+        return destinations.of(subject).home() != null;
+    }
+
+    /**
+     * Returns the size of a record. Throws a refusal if the user may not publish it, or it is too large.
+     *
+     * @param stored with the headers of its subjects
+     */
+    public int check(Subject subject, LogRecord stored) {
+        Destination destination = destinations.of(subject);
+        TopicRow fallback = destination.home() == null
+                ? FallbackTopic.of(router.node.state().image())
+                : null;
+        if (fallback == null) {
+            return destination.checkSize(stored);
+        }
+        MessageLimits limits =
+                MessageLimits.of(fallback.getConfig(), router.node.config().limits());
+        return new Destination(fallback, limits.recordBytes(), null).checkSize(stored);
+    }
+
+    /** Counts a checked message for the rate limits of the user. */
+    public void count(Subject subject, int bytes) {
+        pauses.count(destinations.of(subject).limited(), bytes);
+    }
+
+    /**
+     * Stores a checked message after the earlier ones, in the topic and in its bound queues. Live subscribers get it when the topic has it.
+     *
+     * @param topic from {@link FallbackTopic#topicOf}
+     */
+    public CompletableFuture<Void> store(LiveMessage message, TopicRow topic) {
+        Subject subject = message.subject();
+        LogRecord record = RecordSubjects.with(message.record(), subject, message.replyTo());
+        LiveMessage live =
+                new LiveMessage(subject, message.replyTo(), message.record(), topic.getName(), Origin.PUBLISHER);
+        CompletableFuture<Void> stored = stores.inOrder(
+                CompletableFuture.completedFuture(null),
+                () -> stores.toAll(
+                        live,
+                        topic,
+                        record,
+                        stores.hasQueues(live),
+                        result -> router.bus.publish(placed(live, topic, result), sender)));
+        writes.await(stored);
+        pauses.forMemory(writes.room());
+        return stored;
+    }
+
+    private LiveMessage placed(LiveMessage live, TopicRow topic, PublishResult result) {
+        return result.hasOffset() && isLevel3()
+                ? live.at(new RecordLocation(topic.getTopicId(), result.getPartition(), result.getOffset()))
+                : live;
+    }
+
+    /** Completes when the live messages so far have reached the subscribers of other nodes. Never fails. */
+    public CompletableFuture<Void> delivered() {
+        return isLevel3() ? router.bus.delivered() : CompletableFuture.completedFuture(null);
+    }
+
+    private boolean isLevel3() {
+        return router.node.state().image().supports(FeatureLevel.THIRD);
+    }
+
+    /** As {@link #store}, but the caller has its own way to store and deliver the message. Only its memory is counted here. */
+    public CompletableFuture<Void> hold(LogRecord stored, Supplier<CompletableFuture<Void>> way) {
+        CompletableFuture<Void> ended = writes.hold(stored, way);
+        pauses.forMemory(writes.room());
+        return ended;
+    }
+
+    /** Completes when the messages that the session has given to topics so far have their results. Never fails. */
+    public CompletableFuture<Void> stored() {
+        return writes.stored();
+    }
+}

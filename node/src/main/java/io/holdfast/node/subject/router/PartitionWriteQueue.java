@@ -1,0 +1,95 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.node.log.MessageLimits;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.subject.Subject;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The messages that wait for one partition, in order. Guarded by its {@link TopicWriter}. */
+final class PartitionWriteQueue {
+    private static final int BATCH_BYTES_MAX = 512 << 10;
+    /** Records and headers of a batch together: well below the limit for the lists of a forwarded request. */
+    private static final int ELEMENTS_MAX = 16_384;
+
+    final int partition;
+    private final Deque<PendingRecord> waiting = new ArrayDeque<>();
+    private int recordsMax = ELEMENTS_MAX;
+    /** How many messages stayed when the last batch was taken. */
+    private int passedOver;
+
+    PartitionWriteQueue(int partition) {
+        this.partition = partition;
+    }
+
+    void add(PendingRecord message) {
+        waiting.add(message);
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Takes at least one message. They are all scheduled, or none is: a full schedule must not refuse the others. */
+    List<PendingRecord> takeBatch(MessageLimits limits) {
+        List<PendingRecord> batch = new ArrayList<>();
+        long bytesLeft = Math.min(BATCH_BYTES_MAX, limits.batchBytes()) - RecordBatch.HEADER_BYTES;
+        int elementsLeft = ELEMENTS_MAX;
+        for (PendingRecord next = waiting.peek(); next != null && batch.size() < recordsMax; next = waiting.peek()) {
+            bytesLeft -= next.bytesInBatch();
+            elementsLeft -= 1 + next.record().headers().size();
+            if (!batch.isEmpty()
+                    && (bytesLeft < 0
+                            || elementsLeft < 0
+                            || next.isScheduled() != batch.get(0).isScheduled())) {
+                break;
+            }
+            batch.add(waiting.remove());
+        }
+        recordsMax = Math.min(ELEMENTS_MAX, 2 * recordsMax);
+        passedOver = waiting.size();
+        return batch;
+    }
+
+    /** Takes the messages that waited already when the last batch left, as far as they are of this kind. */
+    List<PendingRecord> takePassedOver(boolean scheduled) {
+        List<PendingRecord> taken = new ArrayList<>();
+        while (taken.size() < passedOver && waiting.element().isScheduled() == scheduled) {
+            taken.add(waiting.remove());
+        }
+        return taken;
+    }
+
+    /** Takes the messages that would overtake one of these: they have its subject. */
+    List<PendingRecord> takeFollowers(List<PendingRecord> refused) {
+        Set<Subject> subjects = refused.stream()
+                .filter(one -> !one.isScheduled())
+                .map(PendingRecord::subject)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        Predicate<PendingRecord> follows = one -> !one.isScheduled() && subjects.contains(one.subject());
+        List<PendingRecord> taken = waiting.stream().filter(follows).toList();
+        waiting.removeIf(follows);
+        return taken;
+    }
+
+    List<PendingRecord> takeAll() {
+        List<PendingRecord> all = new ArrayList<>(waiting);
+        waiting.clear();
+        return all;
+    }
+
+    /** The messages come first again, in a batch of at most so many records. */
+    void putBack(List<PendingRecord> messages, int nextRecordsMax) {
+        for (int i = messages.size() - 1; i >= 0; i--) {
+            waiting.addFirst(messages.get(i));
+        }
+        recordsMax = nextRecordsMax;
+    }
+}

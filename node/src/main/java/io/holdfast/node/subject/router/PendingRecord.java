@@ -1,0 +1,42 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.subject.PlacingKey;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message on its way to a topic.
+ *
+ * @param subject null for the message of a declared queue
+ * @param record as it is stored, with the headers of its subjects
+ * @param scheduled the request's record if it has a due time, which a header alone does not give it
+ * @param onResult called once, with the place or the error
+ */
+record PendingRecord(
+        @Nullable Subject subject,
+        LogRecord record,
+        @Nullable Record scheduled,
+        Consumer<PublishResult> onResult) {
+    /** What chooses the partition. */
+    byte[] key() {
+        return PlacingKey.of(record.key(), subject);
+    }
+
+    int bytesInBatch() {
+        return RecordBatchBuilder.sizeInBytesMax(record);
+    }
+
+    boolean isScheduled() {
+        return scheduled != null;
+    }
+
+    Record toApi() {
+        return scheduled == null ? RecordConversion.toApi(record) : scheduled;
+    }
+}

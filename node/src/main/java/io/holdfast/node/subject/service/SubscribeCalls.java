@@ -1,0 +1,103 @@
+package io.holdfast.node.subject.service;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.node.log.follow.HomeReads;
+import io.holdfast.node.log.follow.PartitionEnds;
+import io.holdfast.node.request.ApiCalls;
+import io.holdfast.node.request.MetadataRefresh;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.ResponseStream;
+import io.holdfast.node.subject.router.Router;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.SubscribeRequest;
+import io.holdfast.v1.SubscribeResponse;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The Subscribe calls of a node. It passes the time and changes of homes on to them. Any thread. */
+final class SubscribeCalls implements AutoCloseable {
+    /** A sign of life follows a whole tick without a response, so after two ticks at the latest. */
+    private static final long TICK_MS = 2_500;
+
+    private final Shared shared;
+    private final Set<SubscribeCall> calls = ConcurrentHashMap.newKeySet();
+    private final RepeatedTask ticks;
+    private final Runnable watcher = this::stateChanged;
+    private final AtomicBoolean isChangeDue = new AtomicBoolean();
+    private volatile MetadataImage seen;
+    private volatile boolean isDraining;
+
+    /** What all calls use. */
+    record Shared(NodeContext node, Router router, MetadataRefresh refresh, HomeReads reads, PartitionEnds ends) {}
+
+    SubscribeCalls(NodeContext node, Router router, ApiCalls api) {
+        HomeReads reads = new HomeReads(node, api);
+        shared = new Shared(
+                node,
+                router,
+                new MetadataRefresh(node.state(), node.metadata(), node.executor()),
+                reads,
+                new PartitionEnds(reads, node.executor(), Timer.of(node.timer(), node.executor())));
+        seen = node.state().image();
+        ticks = new RepeatedTask(
+                () -> calls.forEach(SubscribeCall::tick),
+                () -> !calls.isEmpty(),
+                TICK_MS,
+                node.executor(),
+                node.timer());
+        node.state().watch(watcher);
+    }
+
+    void subscribe(RequestContext context, SubscribeRequest request, ResponseStream<SubscribeResponse> to) {
+        SubscribeCall call = new SubscribeCall(shared, context, request, to, this::forget);
+        calls.add(call);
+        shared.node.access().openCalls().add(call);
+        if (isDraining) {
+            call.end(draining());
+        }
+        call.start();
+    }
+
+    private void forget(SubscribeCall call) {
+        calls.remove(call);
+        shared.node.access().openCalls().remove(call);
+    }
+
+    private synchronized void stateChanged() {
+        MetadataImage image = shared.node.state().image();
+        boolean concernsCalls = image.homes() != seen.homes();
+        seen = image;
+        if (concernsCalls && !calls.isEmpty() && isChangeDue.compareAndSet(false, true)) {
+            shared.node.executor().execute(() -> {
+                isChangeDue.set(false);
+                calls.forEach(SubscribeCall::checkAgain);
+            });
+        }
+    }
+
+    /** Ends all calls, and refuses new ones, so that their clients continue at another node. */
+    void drain() {
+        isDraining = true;
+        calls.forEach(call -> call.end(draining()));
+    }
+
+    private Refusal draining() {
+        return Refusal.later(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                "subscribe at another node, after your last position: node "
+                        + shared.node.state().nodeId() + " stops",
+                Duration.ZERO);
+    }
+
+    @Override
+    public void close() {
+        shared.node.state().unwatch(watcher);
+        ticks.close();
+    }
+}

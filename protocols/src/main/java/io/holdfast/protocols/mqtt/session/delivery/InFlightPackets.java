@@ -1,0 +1,130 @@
+package io.holdfast.protocols.mqtt.session.delivery;
+
+import io.holdfast.internal.v1.DeliveryProgress;
+import io.holdfast.internal.v1.StoredFlight;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.subject.Subject;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The deliveries that a client has not finished acknowledging, by packet id. It does not keep their content. One thread at a time. */
+final class InFlightPackets {
+    /** However many the client takes. */
+    static final int FLIGHTS_MAX = 256;
+
+    private static final int PACKET_ID_MAX = 65_535;
+
+    private final int window;
+
+    /** In the order of their first delivery. */
+    private final Map<Integer, Flight> flights = new LinkedHashMap<>(2);
+
+    /** Those of earlier connections that this one has not got yet. */
+    private final Set<Flight> toRepeat = new LinkedHashSet<>(0);
+
+    private int lastPacketId;
+
+    static final class Flight {
+        final int packetId;
+        final Qos qos;
+        final OutgoingMessage.Origin origin;
+
+        /** The client has got the message of QoS 2. */
+        boolean isReleased;
+
+        Flight(int packetId, Qos qos, OutgoingMessage.Origin origin) {
+            this.packetId = packetId;
+            this.qos = qos;
+            this.origin = origin;
+        }
+    }
+
+    InFlightPackets(int receiveMax, DeliveryProgress stored) {
+        window = Math.min(receiveMax, FLIGHTS_MAX);
+        lastPacketId = stored.getLastPacketId();
+        for (StoredFlight one : stored.getFlightsList()) {
+            Flight flight = new Flight(
+                    one.getPacketId(),
+                    Qos.of(one.getQos()),
+                    one.getRetainedSubject().isEmpty()
+                            ? new OutgoingMessage.InLog(one.getTopicId(), one.getPartition(), one.getOffset())
+                            : new OutgoingMessage.IsRetained(Subject.parse(one.getRetainedSubject())));
+            flight.isReleased = one.getReleased();
+            flights.put(flight.packetId, flight);
+        }
+        toRepeat.addAll(flights.values());
+    }
+
+    /** Whether the client takes another delivery. */
+    boolean hasRoom() {
+        return flights.size() - toRepeat.size() < window;
+    }
+
+    /** Null if this connection has got all of the earlier ones. */
+    @Nullable
+    Flight nextToRepeat() {
+        return toRepeat.isEmpty() ? null : toRepeat.iterator().next();
+    }
+
+    /** Returns false if the client has answered the flight meanwhile, so that it needs no repetition. */
+    boolean repeats(Flight flight) {
+        return toRepeat.remove(flight);
+    }
+
+    Flight add(Qos qos, OutgoingMessage.Origin origin) {
+        Flight flight = new Flight(nextPacketId(), qos, origin);
+        flights.put(flight.packetId, flight);
+        return flight;
+    }
+
+    int nextPacketId() {
+        do {
+            lastPacketId = lastPacketId % PACKET_ID_MAX + 1;
+        } while (flights.containsKey(lastPacketId));
+        return lastPacketId;
+    }
+
+    @Nullable
+    Flight get(int packetId) {
+        return flights.get(packetId);
+    }
+
+    /** The message is not sent again. */
+    void remove(Flight flight) {
+        flights.remove(flight.packetId, flight);
+        toRepeat.remove(flight);
+        if (flight.origin instanceof OutgoingMessage.Leased leased) {
+            leased.lease().settle(HeldMessage.Verdict.ACCEPT);
+        }
+    }
+
+    /** Other members of their groups get the messages of shared subscriptions. */
+    void releaseLeases() {
+        for (Flight flight : flights.values()) {
+            if (flight.origin instanceof OutgoingMessage.Leased leased) {
+                leased.lease().settle(HeldMessage.Verdict.RELEASE);
+            }
+        }
+    }
+
+    void addTo(DeliveryProgress.Builder progress) {
+        progress.setLastPacketId(lastPacketId);
+        for (Flight flight : flights.values()) {
+            StoredFlight.Builder stored = StoredFlight.newBuilder()
+                    .setPacketId(flight.packetId)
+                    .setQos(flight.qos.level())
+                    .setReleased(flight.isReleased);
+            if (flight.origin instanceof OutgoingMessage.InLog at) {
+                progress.addFlights(stored.setTopicId(at.topicId())
+                        .setPartition(at.partition())
+                        .setOffset(at.offset()));
+            } else if (flight.origin instanceof OutgoingMessage.IsRetained retained) {
+                progress.addFlights(stored.setRetainedSubject(retained.subject().toString()));
+            }
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.holdfast.protocols.mqtt.session.publish;
+
+import com.google.common.base.Suppliers;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Errors;
+import io.holdfast.protocols.mqtt.session.client.FinalRefusals;
+import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.subject.Subject;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the messages of one connection in order while some of them wait: to be retained, or for their topic. They all wait at the same time.
+ * Only on the connection's thread.
+ */
+final class PublishQueue {
+    /** The connection pauses above it, until the line is empty. */
+    static final int BYTES_MAX = 1 << 20;
+
+    /** The objects of a waiting message, roughly. */
+    private static final int MESSAGE_BYTES = 512;
+
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final Executor thread;
+    private final SubjectOrder turns;
+    private final boolean repeatsRefused;
+    private final Deque<Waiting> waiting = new ArrayDeque<>(1);
+    private long bytes;
+    private @Nullable CompletableFuture<Void> room;
+
+    /** Why the client must send a message again on its next connection. Any thread sets it. */
+    private volatile @Nullable Refusal interruption;
+
+    /** @param ready is asked when the earlier messages have begun, and then always has the same result */
+    private record Waiting(
+            int bytes,
+            Supplier<CompletableFuture<?>> ready,
+            Supplier<CompletableFuture<Void>> step,
+            CompletableFuture<Void> result) {}
+
+    /** @param repeatsRefused whether the client sends a message again even after a final refusal */
+    PublishQueue(Executor thread, SubjectOrder turns, boolean repeatsRefused) {
+        this.thread = thread;
+        this.turns = turns;
+        this.repeatsRefused = repeatsRefused;
+    }
+
+    /** Returns true if a message of QoS 0 need not wait. The caller must then publish it at once. */
+    boolean tryPass(Subject subject) {
+        boolean isFree = waiting.isEmpty() && turns.isFree(subject) && interruption == null;
+        if (isFree) {
+            turns.sentLive(subject);
+        }
+        return isFree;
+    }
+
+    /**
+     * Takes the step of a message when it is ready, has its turn, and the earlier ones have begun. The result fails with a refusal if {@code ready} or
+     * the step does. If the client will send that message again, the later ones fail too: they would overtake it.
+     */
+    CompletableFuture<Void> add(
+            Subject subject,
+            Qos qos,
+            int messageBytes,
+            CompletableFuture<?> ready,
+            Supplier<CompletableFuture<Void>> step) {
+        Supplier<CompletableFuture<?>> inTurn = Suppliers.memoize(
+                () -> interruption == null ? CompletableFuture.allOf(ready, turns.await(subject, qos)) : ready);
+        return enqueue(messageBytes, inTurn, () -> {
+            CompletableFuture<Void> result = take(inTurn.get(), step).whenComplete((ok, failure) -> {
+                if (failure != null) {
+                    refused(Errors.refusal(failure));
+                }
+            });
+            if (qos == Qos.AT_MOST_ONCE) {
+                turns.sentLive(subject);
+            } else {
+                turns.storing(subject, qos, result.exceptionally(failure -> null));
+            }
+            return result;
+        });
+    }
+
+    private CompletableFuture<Void> take(CompletableFuture<?> ready, Supplier<CompletableFuture<Void>> step) {
+        try {
+            ready.join();
+            Refusal earlier = interruption;
+            return earlier == null ? step.get() : CompletableFuture.failedFuture(earlier);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(Errors.refusal(e));
+        }
+    }
+
+    private void refused(Refusal refusal) {
+        if (repeatsRefused || !FinalRefusals.isFinal(refusal)) {
+            interruption = refusal;
+        }
+    }
+
+    /** Takes a step when all messages so far have begun or failed. */
+    CompletableFuture<Void> afterAll(Supplier<CompletableFuture<Void>> step) {
+        return enqueue(0, () -> DONE, step);
+    }
+
+    private CompletableFuture<Void> enqueue(
+            int messageBytes, Supplier<CompletableFuture<?>> ready, Supplier<CompletableFuture<Void>> step) {
+        if (waiting.isEmpty() && ready.get().isDone()) {
+            return step.get();
+        }
+        Waiting one = new Waiting(messageBytes + MESSAGE_BYTES, ready, step, new CompletableFuture<>());
+        waiting.add(one);
+        bytes += one.bytes;
+        if (waiting.size() == 1) {
+            await(one);
+        }
+        return one.result;
+    }
+
+    private void await(Waiting first) {
+        first.ready.get().whenCompleteAsync((ok, failure) -> advance(), thread);
+    }
+
+    /** A message stays in the line during its step, so that one which the step causes comes last. */
+    private void advance() {
+        while (!waiting.isEmpty() && waiting.element().ready.get().isDone()) {
+            Waiting first = waiting.element();
+            first.step.get().whenComplete((ok, failure) -> {
+                if (failure == null) {
+                    first.result.complete(null);
+                } else {
+                    first.result.completeExceptionally(Errors.refusal(failure));
+                }
+            });
+            bytes -= waiting.remove().bytes;
+        }
+        if (!waiting.isEmpty()) {
+            await(waiting.element());
+        } else if (room != null) {
+            CompletableFuture<Void> hasRoom = room;
+            room = null;
+            hasRoom.complete(null);
+        }
+    }
+
+    /** Null if the connection may go on. */
+    @Nullable
+    CompletableFuture<Void> room() {
+        if (room == null && bytes > BYTES_MAX) {
+            room = new CompletableFuture<>();
+        }
+        return room;
+    }
+}

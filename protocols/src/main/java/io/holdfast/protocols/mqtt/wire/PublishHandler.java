@@ -1,0 +1,127 @@
+package io.holdfast.protocols.mqtt.wire;
+
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.protocols.mqtt.session.client.Publication;
+import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.protocols.mqtt.wire.SentProperties.Place;
+import io.holdfast.subject.Subject;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Handles the messages that one client publishes. On the event loop. */
+final class PublishHandler {
+    /** The receive maximum of a node. A client of an older version is not told, and waits instead. */
+    static final int IN_FLIGHT_MAX = 1_024;
+
+    private final MqttContext peer;
+    private final MqttTopicNames names = new MqttTopicNames();
+
+    // Only in version 5.
+    private final Set<Integer> uncompleted = new HashSet<>();
+    private int unacknowledged;
+
+    PublishHandler(MqttContext peer) {
+        this.peer = peer;
+    }
+
+    void publish(MqttPublishMessage packet) {
+        Qos qos = Qos.of(packet.fixedHeader().qosLevel().value());
+        int packetId = packet.variableHeader().packetId();
+        if (qos == Qos.AT_MOST_ONCE && packet.fixedHeader().isDup()) {
+            throw MqttError.malformed("a message with QoS 0 cannot be a duplicate");
+        }
+        SentProperties properties = Place.PUBLISH.read(packet.variableHeader().properties());
+        String name = names.resolve(packet.variableHeader().topicName(), properties);
+        begin(qos, packetId);
+        Subject subject;
+        try {
+            subject = names.subject(name);
+        } catch (MqttError e) {
+            if (qos == Qos.AT_MOST_ONCE || !peer.replies.isV5()) {
+                throw e;
+            }
+            peer.answers.next(() -> answer(qos, packetId, e.code, e.detail));
+            return;
+        }
+        LiveMessage message = properties.toMessage(subject, ByteBufUtil.getBytes(packet.payload()));
+        Publication publication =
+                new Publication(message, qos, packet.fixedHeader().isRetain());
+        peer.metrics.messagesIn().inc();
+        switch (qos) {
+            case AT_MOST_ONCE -> peer.session.publish(publication);
+            case AT_LEAST_ONCE -> answerWhenStored(qos, packetId, peer.session.store(publication));
+            case EXACTLY_ONCE -> answerWhenStored(qos, packetId, peer.session.storeOnce(packetId, publication));
+        }
+        CompletableFuture<Void> pause = peer.isEnding() ? null : peer.session.pause();
+        if (pause != null) {
+            peer.connection.holdUntil(pause, message.record().sizeInBytes());
+            peer.connection.pauseUntil(pause);
+        }
+    }
+
+    private void begin(Qos qos, int packetId) {
+        if (qos == Qos.AT_MOST_ONCE || !peer.replies.isV5()) {
+            return;
+        }
+        if (qos == Qos.EXACTLY_ONCE) {
+            uncompleted.add(packetId);
+        } else {
+            unacknowledged++;
+        }
+        if (unacknowledged + uncompleted.size() > IN_FLIGHT_MAX) {
+            throw new MqttError(
+                    ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
+                    "wait for answers: at most " + IN_FLIGHT_MAX + " messages may be in flight");
+        }
+    }
+
+    /** Before version 5 an answer cannot refuse, and an acknowledgement would say that the message is stored. */
+    private void answerWhenStored(Qos qos, int packetId, CompletableFuture<Void> stored) {
+        peer.answers.after(stored, refusal -> {
+            if (refusal == null) {
+                answer(qos, packetId, ReasonCode.SUCCESS, null);
+                return;
+            }
+            ReasonCode code = peer.replies.isV5() ? ReasonCode.ofAnswer(refusal) : null;
+            if (code == null) {
+                peer.failInsteadOfAnswer(refusal);
+            } else {
+                answer(qos, packetId, code, refusal.message());
+            }
+        });
+    }
+
+    private void answer(Qos qos, int packetId, ReasonCode code, @Nullable String problem) {
+        if (qos == Qos.AT_LEAST_ONCE) {
+            unacknowledged = Math.max(0, unacknowledged - 1);
+            peer.send(peer.replies.step(MqttMessageType.PUBACK, packetId, code, problem));
+            return;
+        }
+        if (code != ReasonCode.SUCCESS) {
+            uncompleted.remove(packetId);
+        }
+        peer.send(peer.replies.step(MqttMessageType.PUBREC, packetId, code, problem));
+    }
+
+    void release(int packetId) {
+        CompletableFuture<Boolean> released = peer.session.release(packetId);
+        peer.answers.after(released, refusal -> {
+            if (refusal != null) {
+                peer.failInsteadOfAnswer(refusal);
+                return;
+            }
+            uncompleted.remove(packetId);
+            // A client that resumes repeats a release whose answer was lost. It would report a failure as a lost
+            // message.
+            ReasonCode code = released.join() || peer.session.isResumed()
+                    ? ReasonCode.SUCCESS
+                    : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
+            peer.send(peer.replies.step(MqttMessageType.PUBCOMP, packetId, code, null));
+        });
+    }
+}

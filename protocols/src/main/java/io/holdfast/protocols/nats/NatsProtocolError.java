@@ -1,0 +1,13 @@
+package io.holdfast.protocols.nats;
+
+/** Input after which a connection cannot continue. The message is the text of the {@code -ERR} that the client gets. */
+final class NatsProtocolError extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final String text;
+
+    NatsProtocolError(String text) {
+        super(text, null, false, false);
+        this.text = text;
+    }
+}

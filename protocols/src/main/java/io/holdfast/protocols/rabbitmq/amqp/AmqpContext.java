@@ -1,0 +1,31 @@
+package io.holdfast.protocols.rabbitmq.amqp;
+
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.ContentMemory;
+import io.holdfast.node.gateway.GatewayMetrics;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * What the channels of an open connection know of it.
+ *
+ * @param consumers their number, in all channels
+ * @param fail closes the connection
+ */
+record AmqpContext(
+        CommandConnection connection,
+        AmqpOutput outbox,
+        AmqpHandshake.Client client,
+        String namespace,
+        ContentMemory.Share memory,
+        GatewayMetrics metrics,
+        AtomicInteger consumers,
+        Consumer<AmqpError> fail)
+        implements Executor {
+    /** Runs a task on the event loop, unless the connection has closed by then. Any thread. */
+    @Override
+    public void execute(Runnable task) {
+        connection.execute(task);
+    }
+}

@@ -1,0 +1,106 @@
+package io.holdfast.protocols.rabbitmq.amqp;
+
+import io.holdfast.node.gateway.AutoAck;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.protocols.rabbitmq.channel.BrokerChannel.Got;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sends messages to a channel, numbers them, and keeps those that the client has to settle. On the event loop. */
+final class AmqpDeliveries {
+    /** Frames go to the connection in pieces of about this size. */
+    private static final int PIECE_BYTES = 8 << 10;
+
+    private final int number;
+    private final AmqpContext peer;
+    private final NavigableMap<Long, HeldMessage> unsettled = new TreeMap<>();
+    private long lastTag;
+
+    AmqpDeliveries(int number, AmqpContext peer) {
+        this.number = number;
+        this.peer = peer;
+    }
+
+    void deliver(String consumerTag, List<HeldMessage> messages, boolean noAck) {
+        AmqpFrameWriter out = new AmqpFrameWriter();
+        for (HeldMessage held : messages) {
+            BrokerMessage message = held.message();
+            out.method(number, AmqpMethod.BASIC_DELIVER).shortText(consumerTag);
+            peer.outbox().addDelivery(number, envelope(out, held, message), message);
+            keep(held, message, noAck);
+            if (out.size() >= PIECE_BYTES) {
+                peer.outbox().deliver(out);
+            }
+        }
+        peer.outbox().deliver(out);
+        peer.metrics().messagesOut().inc(messages.size());
+    }
+
+    /** @param got null if the queue was empty */
+    void answerGet(@Nullable Got got, boolean noAck) {
+        if (got == null) {
+            peer.outbox()
+                    .send(AmqpOutput.method(number, AmqpMethod.BASIC_GET_EMPTY).shortText(""));
+            return;
+        }
+        HeldMessage held = got.message();
+        BrokerMessage message = held.message();
+        AmqpFrameWriter out = envelope(AmqpOutput.method(number, AmqpMethod.BASIC_GET_OK), held, message);
+        out.count(got.remaining());
+        if (got.isCounted()) {
+            peer.outbox().addDelivery(number, out, message);
+            peer.outbox().deliver(out);
+        } else {
+            peer.outbox().send(number, out, message);
+        }
+        keep(held, message, noAck);
+        peer.metrics().messagesOut().inc();
+    }
+
+    private AmqpFrameWriter envelope(AmqpFrameWriter out, HeldMessage held, BrokerMessage message) {
+        return out.int64(++lastTag)
+                .flag(held.deliveryCount() > 1)
+                .shortText(message.exchange())
+                .shortText(message.routingKey());
+    }
+
+    private void keep(HeldMessage held, BrokerMessage message, boolean noAck) {
+        held.passedOn();
+        if (noAck) {
+            AutoAck.settle(held, message.body().size(), peer.connection().output());
+        } else {
+            unsettled.put(lastTag, held);
+        }
+    }
+
+    /**
+     * Passes on the message with a tag, and forgets it.
+     *
+     * @param isMultiple also all earlier ones; with the tag 0, all
+     */
+    void take(long tag, boolean isMultiple, BiConsumer<Long, HeldMessage> taker) {
+        boolean isAll = isMultiple && tag == 0;
+        HeldMessage named = unsettled.remove(tag);
+        if (named == null && !isAll) {
+            throw AmqpError.precondition("unknown delivery tag " + Long.toUnsignedString(tag));
+        }
+        if (isMultiple) {
+            Map<Long, HeldMessage> earlier = isAll ? unsettled : unsettled.headMap(tag);
+            earlier.forEach(taker);
+            earlier.clear();
+        }
+        if (named != null) {
+            taker.accept(tag, named);
+        }
+    }
+
+    /** Undoes {@link #take}. */
+    void restore(long tag, HeldMessage held) {
+        unsettled.put(tag, held);
+    }
+}

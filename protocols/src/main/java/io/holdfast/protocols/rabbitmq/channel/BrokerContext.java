@@ -1,0 +1,27 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Timer;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.live.LiveBus;
+import io.holdfast.node.subject.router.Router;
+import io.holdfast.node.subject.router.TopicSender;
+import io.holdfast.protocols.rabbitmq.exchange.Topology;
+import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
+import java.util.function.Supplier;
+
+/** What all publishers of a node share. */
+record BrokerContext(
+        NodeContext node,
+        Topology topology,
+        Router router,
+        LiveBus bus,
+        TemporaryQueues temporaries,
+        CopyRouter copies,
+        NodeTransactions transactions,
+        BrokerMetrics metrics) {
+
+    CopySender newCourier(Supplier<RequestContext> contexts) {
+        return new CopySender(new TopicSender(router, contexts), temporaries, Timer.of(node.timer(), node.executor()));
+    }
+}

@@ -1,0 +1,196 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import com.google.common.primitives.Longs;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.DeadLetterRoute;
+import io.holdfast.node.message.MessageRecords;
+import io.holdfast.node.message.QueueSettings;
+import io.holdfast.node.message.TypedValues;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.Headers;
+import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
+import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
+import io.holdfast.protocols.rabbitmq.exchange.route.RoutingTable;
+import io.holdfast.record.LogRecord;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.QueueDeclaration;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.TypedValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Routes a message, and makes the copies for its queues. It checks no permissions. Any thread. */
+final class CopyRouter {
+    private static final String DELAY = "x-delay";
+    private static final Duration DELAY_MAX = Duration.ofDays(366);
+
+    private final ClusterState state;
+    private final RoutingTable routes;
+    private final DeadLetterRoute deadLetters;
+
+    /**
+     * @param record the message as it is stored without a delay
+     * @param copies the caller may change the list
+     */
+    record Made(LogRecord record, List<MessageCopy> copies) {}
+
+    CopyRouter(ClusterState state, RoutingTable routes, DeadLetterRoute deadLetters) {
+        this.state = state;
+        this.routes = routes;
+        this.deadLetters = deadLetters;
+    }
+
+    MessageRoute route(String namespace, String exchange, List<String> keys, Map<String, TypedValue> headers) {
+        return routes.of(namespace, exchange, keys, headers, delayMs(headers) > 0);
+    }
+
+    /** See {@link RoutingTable#withoutSubscribers}. */
+    MessageRoute routeWithoutSubscribers(
+            String namespace, String exchange, List<String> keys, Map<String, TypedValue> headers) {
+        return routes.withoutSubscribers(namespace, exchange, keys, headers, delayMs(headers) > 0);
+    }
+
+    /** Whether the keys only name temporary queues of this node. Such a message needs no majority to be sure of its route. */
+    boolean staysOnNode(String namespace, String exchange, List<String> keys) {
+        if (!exchange.isEmpty()) {
+            return false;
+        }
+        Namespace found = state.image().namespaces().get(namespace);
+        for (String key : keys) {
+            DeclaredQueue queue = found == null ? null : found.queue(key);
+            if (queue == null || queue.getTemporary().getNodeId() != state.nodeId()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** As in RabbitMQ, a header that is no positive number delays nothing. */
+    private static long delayMs(Map<String, TypedValue> headers) {
+        TypedValue delay = headers.get(DELAY);
+        if (delay == null) {
+            return 0;
+        }
+        return switch (delay.getKindCase()) {
+            case FLOAT32 -> (long) delay.getFloat32();
+            case FLOAT64 -> (long) delay.getFloat64();
+            case TEXT ->
+                Objects.requireNonNullElse(Longs.tryParse(delay.getText().toStringUtf8()), 0L);
+            default -> Objects.requireNonNullElse(TypedValues.integer(delay), 0L);
+        };
+    }
+
+    /** @throws Refusal if the message is invalid */
+    Made make(BrokerMessage published, MessageRoute route) {
+        BrokerMessage shown = RoutingKeys.withoutHidden(published);
+        if (shown.headers().size() == published.headers().size()) {
+            return copy(published, route);
+        }
+        Made made = copy(shown, route.only(queue -> !routesAgain(queue)));
+        made.copies.addAll(copy(published, route.only(CopyRouter::routesAgain)).copies);
+        return made;
+    }
+
+    /** Whether its dead letters keep their routing keys. Only such a queue stores the hidden ones, since other protocols can read them. */
+    private static boolean routesAgain(DeclaredQueue queue) {
+        QueueSettings settings = QueueSettings.of(queue.getDeclaration());
+        return settings.deadLetterExchange() != null && settings.deadLetterRoutingKey() == null;
+    }
+
+    private Made copy(BrokerMessage message, MessageRoute route) {
+        long nowMs = System.currentTimeMillis();
+        Made made = new Made(RecordConversion.toLog(MessageRecords.toRecord(message), nowMs), new ArrayList<>());
+        add(made.copies, route.queues(), message, made.record, null, Duration.ZERO);
+        if (!route.delayed().isEmpty()) {
+            Delayed late = delayed(message, nowMs);
+            add(
+                    made.copies,
+                    route.delayed(),
+                    late.message,
+                    RecordConversion.toLog(late.record, nowMs),
+                    late.record,
+                    late.delay);
+        }
+        return made;
+    }
+
+    /** A message as it arrives after its delay, and as a record with that time. */
+    record Delayed(BrokerMessage message, Record record, Duration delay) {}
+
+    /** @throws Refusal if the delay is too long */
+    static Delayed delayed(BrokerMessage message, long nowMs) {
+        long delayMs = delayMs(message.headers());
+        if (delayMs > DELAY_MAX.toMillis()) {
+            throw Refusal.invalid("set " + DELAY + " to at most " + DELAY_MAX.toDays() + " days, in milliseconds");
+        }
+        BrokerMessage late = afterDelay(message, delayMs);
+        Record scheduled = MessageRecords.toRecord(late).toBuilder()
+                .setDeliverAt(Headers.timestamp(nowMs + delayMs))
+                .build();
+        return new Delayed(late, scheduled, Duration.ofMillis(delayMs));
+    }
+
+    /** The delay becomes negative, so that the message does not wait again when it is passed on. */
+    private static BrokerMessage afterDelay(BrokerMessage message, long delayMs) {
+        Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
+        boolean wasNarrow = headers.getOrDefault(DELAY, TypedValues.NULL).hasInt32();
+        headers.put(
+                DELAY,
+                wasNarrow ? TypedValue.newBuilder().setInt32((int) -delayMs).build() : TypedValues.of(-delayMs));
+        return message.withHeaders(headers);
+    }
+
+    private void add(
+            List<MessageCopy> copies,
+            Collection<DeclaredQueue> queues,
+            BrokerMessage message,
+            LogRecord record,
+            @Nullable Record scheduled,
+            Duration delay) {
+        for (DeclaredQueue queue : queues) {
+            if (queue.hasTemporary()) {
+                copies.add(new MessageCopy.Temporary(queue, message, delay));
+                continue;
+            }
+            TopicRow topic = state.image().topic(queue.getLogged().getTopicId());
+            QueueDeclaration declaration = queue.getDeclaration();
+            if (topic != null) {
+                boolean mayReject = scheduled == null && QueueSettings.rejectsWhenFull(declaration);
+                Supplier<CompletableFuture<PublishOutcome>> whenFull =
+                        mayReject ? () -> overflow(declaration, message) : null;
+                copies.add(new MessageCopy.Logged(topic, null, record, scheduled, whenFull));
+            }
+        }
+    }
+
+    /** Nothing stores the dead letter for a further attempt, so the publisher learns if it fails. */
+    private CompletableFuture<PublishOutcome> overflow(QueueDeclaration queue, BrokerMessage message) {
+        QueueSettings settings = QueueSettings.of(queue);
+        String exchange = settings.deadLetterExchange();
+        if (settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX && exchange != null) {
+            return deadLetters
+                    .send(
+                            queue.getNamespace(),
+                            queue.getName(),
+                            exchange,
+                            settings.deadLetterRoutingKey(),
+                            message,
+                            DeadLetterRoute.Cause.MAXLEN,
+                            new DeadLetterRoute.Attempts())
+                    .handle((result, failure) -> failure == null ? PublishOutcome.REFUSED : PublishOutcome.NO_ROOM);
+        }
+        return CompletableFuture.completedFuture(PublishOutcome.REFUSED);
+    }
+}

@@ -1,0 +1,197 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
+import io.holdfast.node.subject.router.TopicSender;
+import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
+import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the copies of one publisher's messages to their destinations. Each destination gets them in the order of the calls. Any thread. */
+final class CopySender {
+    /** How long the copies of a message wait for memory of the node, while none of them gets any. */
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** A filling temporary queue, or one that dead-letters the copy, answers late. This limit slows publishers that do not wait for answers. */
+    private static final long UNANSWERED_BYTES_MAX = 1 << 20;
+    /** About the heap of a copy, besides its body. */
+    private static final long COPY_BYTES = 500;
+
+    private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    final TopicSender topics;
+
+    private final TemporaryQueues temporaries;
+    private final Timer timer;
+    private final AtomicLong unansweredBytes = new AtomicLong();
+    private volatile @Nullable CompletableFuture<Void> forAnswers;
+    private volatile boolean usesTemporaries;
+
+    CopySender(TopicSender topics, TemporaryQueues temporaries, Timer timer) {
+        this.topics = topics;
+        this.temporaries = temporaries;
+        this.timer = timer;
+    }
+
+    /** Sends the copies of a message after the messages that wait in the line. Completes when each copy has its fate. */
+    CompletableFuture<PublishOutcome> send(Line line, List<MessageCopy> copies) {
+        CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
+        line.add(() -> send(() -> CompletableFuture.completedFuture(copies), fate));
+        return fate;
+    }
+
+    /** Null unless messages wait in the line, or their destinations are behind. */
+    @Nullable
+    CompletableFuture<Void> pause(Line line) {
+        CompletableFuture<Void> behind = line.whenEmpty();
+        return behind == null ? pause() : behind;
+    }
+
+    /**
+     * Waits for memory if necessary, since the copies of one message can exceed all that the node has.
+     *
+     * @param plan gives the copies
+     * @param fate is completed when each copy has its own, or fails like the plan
+     * @return completes when all copies are on their way. The next message must wait for that
+     */
+    CompletableFuture<Void> send(
+            Supplier<CompletableFuture<List<MessageCopy>>> plan, CompletableFuture<PublishOutcome> fate) {
+        return DONE.thenCompose(ok -> plan.get())
+                .thenCompose(copies -> new Sending(copies, fate, true).proceed())
+                .exceptionally(failure -> {
+                    fate.completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    /** For a publisher that cannot wait: without memory, a copy fails. The future never does. */
+    CompletableFuture<PublishOutcome> sendAtOnce(List<MessageCopy> copies) {
+        CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
+        new Sending(copies, fate, false).proceed();
+        return fate;
+    }
+
+    /** See {@link BrokerChannel#pause}. */
+    @Nullable
+    private CompletableFuture<Void> pause() {
+        CompletableFuture<Void> forTopics = topics.pause();
+        CompletableFuture<Void> behind = forAnswers;
+        if (behind == null || behind.isDone()) {
+            return forTopics;
+        }
+        return forTopics == null ? behind : CompletableFuture.allOf(forTopics, behind);
+    }
+
+    /** Completes when the copies that are on their way have arrived, or have failed. It never fails. */
+    CompletableFuture<Void> arrived() {
+        return usesTemporaries ? CompletableFuture.allOf(topics.stored(), temporaries.synced()) : topics.stored();
+    }
+
+    private final class Sending {
+        private final List<MessageCopy> copies;
+        private final CompletableFuture<PublishOutcome> fate;
+        private final boolean mayWait;
+        private final CompletableFuture<Void> begun = new CompletableFuture<>();
+
+        // One attempt follows the other, so these need no lock.
+        private int next;
+        private @Nullable Long untilNanos;
+
+        // Guarded by this object.
+        private int open;
+        private PublishOutcome soFar = PublishOutcome.GONE;
+
+        Sending(List<MessageCopy> copies, CompletableFuture<PublishOutcome> fate, boolean mayWait) {
+            this.copies = copies;
+            this.fate = fate;
+            this.mayWait = mayWait;
+            open = copies.size() + 1;
+        }
+
+        CompletableFuture<Void> proceed() {
+            for (; next < copies.size(); next++) {
+                try {
+                    begin(copies.get(next));
+                    untilNanos = null;
+                } catch (Refusal refusal) {
+                    if (refusal.reason() == ErrorReason.ERROR_REASON_OVERLOADED && waits()) {
+                        timer.schedule(this::proceed, RETRY_NANOS);
+                        return begun;
+                    }
+                    ended(PublishOutcome.FAILED);
+                }
+            }
+            ended(PublishOutcome.GONE);
+            begun.complete(null);
+            return begun;
+        }
+
+        private boolean waits() {
+            if (untilNanos == null) {
+                untilNanos = timer.nanoTime() + PATIENCE_NANOS;
+            }
+            return mayWait && timer.nanoTime() - untilNanos < 0;
+        }
+
+        private void begin(MessageCopy copy) {
+            if (copy instanceof MessageCopy.Logged logged) {
+                store(logged);
+            } else if (copy instanceof MessageCopy.Temporary temporary) {
+                add(temporary);
+            } else if (copy instanceof MessageCopy.Live live) {
+                ended(topics.deliver(live.message()) ? PublishOutcome.STORED : PublishOutcome.GONE);
+            }
+        }
+
+        private void store(MessageCopy.Logged copy) {
+            topics.store(copy.topic(), copy.subject(), copy.record(), copy.scheduled(), result -> {
+                Supplier<CompletableFuture<PublishOutcome>> whenFull = copy.whenFull();
+                if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
+                    endWith(whenFull.get(), copy.record().sizeInBytes());
+                } else {
+                    ended(copy.fate(result));
+                }
+            });
+        }
+
+        private void add(MessageCopy.Temporary copy) {
+            usesTemporaries = true;
+            endWith(
+                    temporaries.add(copy.queue(), copy.message(), copy.delay()).thenApply(PublishOutcome::of),
+                    copy.message().body().size());
+            CompletableFuture<Void> behind = temporaries.pause(copy.queue());
+            if (behind != null) {
+                forAnswers = behind;
+            }
+        }
+
+        private void endWith(CompletableFuture<PublishOutcome> answer, long bodyBytes) {
+            long bytes = COPY_BYTES + bodyBytes;
+            unansweredBytes.addAndGet(bytes);
+            CompletableFuture<Void> answered = answer.thenAccept(ofCopy -> {
+                unansweredBytes.addAndGet(-bytes);
+                ended(ofCopy);
+            });
+            if (!answered.isDone() && unansweredBytes.get() > UNANSWERED_BYTES_MAX) {
+                forAnswers = answered;
+            }
+        }
+
+        private void ended(PublishOutcome ofCopy) {
+            PublishOutcome all;
+            synchronized (this) {
+                soFar = soFar.and(ofCopy);
+                all = --open == 0 ? soFar : null;
+            }
+            if (all != null) {
+                fate.complete(all);
+            }
+        }
+    }
+}

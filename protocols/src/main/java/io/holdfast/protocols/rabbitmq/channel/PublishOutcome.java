@@ -1,0 +1,69 @@
+package io.holdfast.protocols.rabbitmq.channel;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
+import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues.Added;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.PublishResult;
+
+/** What became of a {@link MessageCopy}. A message has the last fate, in this order, that one of its copies has. */
+enum PublishOutcome {
+    /** Its queue was deleted meanwhile, or it had no subscriber. */
+    GONE(Published.UNROUTED),
+    STORED(Published.STORED),
+    /** Its queue is full, and has the argument to reject messages then. */
+    REFUSED(Published.REJECTED),
+    /** Its destination has reached a limit of the node or the topic, or is a temporary queue whose node did not answer. */
+    NO_ROOM(Published.NOT_STORED),
+    /** Its queue does not take such a message. */
+    UNFIT(Published.NOT_STORED),
+    /** Its queue did not answer in time, and may have it. */
+    FAILED(Published.NOT_STORED);
+
+    final Published published;
+
+    PublishOutcome(Published published) {
+        this.published = published;
+    }
+
+    static PublishOutcome of(PublishResult result) {
+        if (!result.hasError()) {
+            return STORED;
+        }
+        return switch (result.getError().getReason()) {
+            case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED -> GONE;
+            case ERROR_REASON_TOPIC_FULL -> NO_ROOM;
+            case ERROR_REASON_INVALID_REQUEST, ERROR_REASON_INVALID_BATCH, ERROR_REASON_RECORD_TOO_LARGE -> UNFIT;
+            default -> FAILED;
+        };
+    }
+
+    static PublishOutcome of(Added added) {
+        return switch (added) {
+            case STORED -> STORED;
+            case REFUSED -> REFUSED;
+            case NO_ROOM -> NO_ROOM;
+            case GONE -> GONE;
+        };
+    }
+
+    /** @throws Refusal if a queue that exists may not have its copy. Others can have theirs */
+    void checkNotLost() {
+        if (this == REFUSED || this == NO_ROOM || this == UNFIT) {
+            throw Refusal.of(
+                            ErrorReason.ERROR_REASON_TOPIC_FULL,
+                            "try again later: a queue is full, or does not take such a message")
+                    .withUnknownOutcome();
+        }
+        if (this == FAILED) {
+            throw Refusal.of(
+                            ErrorReason.ERROR_REASON_UNAVAILABLE,
+                            "try again: a queue lacks disk space, or did not confirm the message in time and may have it")
+                    .withUnknownOutcome();
+        }
+    }
+
+    PublishOutcome and(PublishOutcome other) {
+        return compareTo(other) < 0 ? other : this;
+    }
+}

@@ -1,0 +1,22 @@
+package io.holdfast.protocols.rabbitmq.stomp;
+
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.GatewayMetrics;
+import io.holdfast.protocols.rabbitmq.channel.BrokerChannel;
+import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations;
+import java.util.concurrent.Executor;
+
+/** What all parts of a session work with. As an executor, it runs tasks on the event loop, unless the connection has closed. */
+record StompContext(
+        CommandConnection connection,
+        StompReplyQueue answers,
+        BrokerDeclarations declarations,
+        BrokerChannel channel,
+        UnackedMessages unsettled,
+        GatewayMetrics metrics)
+        implements Executor {
+    @Override
+    public void execute(Runnable task) {
+        connection.execute(task);
+    }
+}

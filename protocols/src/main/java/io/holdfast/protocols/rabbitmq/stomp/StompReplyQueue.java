@@ -1,0 +1,186 @@
+package io.holdfast.protocols.rabbitmq.stomp;
+
+import com.codahale.metrics.Counter;
+import com.google.protobuf.ByteString;
+import io.holdfast.node.gateway.CommandConnection;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the RECEIPT and ERROR frames of one connection, in the order of the frames that they answer, and ends the connection after the last
+ * one. On the event loop.
+ */
+final class StompReplyQueue {
+    static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** While the answers that wait take more memory, the connection reads no further frames. */
+    private static final int WAITING_BYTES_MAX = 1 << 20;
+
+    private static final int ANSWER_BYTES = 128;
+
+    private final CommandConnection connection;
+    private final Counter errors;
+    private final Runnable onEnding;
+    private final Runnable onEnded;
+    private final Deque<Answer> waiting = new ArrayDeque<>();
+    private StompVersion version = StompVersion.V1_0;
+    private int waitingBytes;
+    private @Nullable CompletableFuture<Void> room;
+    private boolean isEnding;
+    private boolean hasEnded;
+
+    /** @param then runs after a success has been answered */
+    private record Answer(
+            CompletableFuture<?> outcome,
+            @Nullable ByteString receipt,
+            int bytes,
+            @Nullable Runnable then) {}
+
+    /**
+     * @param onEnding runs as soon as it is certain that the connection ends
+     * @param onEnded runs after the last answer
+     */
+    StompReplyQueue(CommandConnection connection, Counter errors, Runnable onEnding, Runnable onEnded) {
+        this.connection = connection;
+        this.errors = errors;
+        this.onEnding = onEnding;
+        this.onEnded = onEnded;
+    }
+
+    void use(StompVersion agreed) {
+        version = agreed;
+    }
+
+    StompVersion version() {
+        return version;
+    }
+
+    /** Whether the connection only waits for its last answers. It handles no further frames. */
+    boolean isEnding() {
+        return isEnding;
+    }
+
+    /** Answers with an ERROR if the outcome is a failure; otherwise with a RECEIPT, if the client has asked for one. */
+    void add(CompletableFuture<?> outcome, @Nullable ByteString receipt) {
+        add(outcome, receipt, null);
+    }
+
+    private void add(CompletableFuture<?> outcome, @Nullable ByteString receipt, @Nullable Runnable then) {
+        if (hasEnded) {
+            return;
+        }
+        StompError known = outcome.isDone() ? errorOf(outcome) : null;
+        int bytes = ANSWER_BYTES + (receipt == null ? 0 : receipt.size()) + (known == null ? 0 : known.detail.length());
+        waiting.add(new Answer(known == null ? outcome : CompletableFuture.failedFuture(known), receipt, bytes, then));
+        waitingBytes += bytes;
+        if (known != null && known.isFatal) {
+            beginToEnd();
+        }
+        if (waiting.size() == 1) {
+            send();
+        } else if (waitingBytes > WAITING_BYTES_MAX && room == null) {
+            room = new CompletableFuture<>();
+            connection.pauseUntil(room);
+        }
+    }
+
+    /** Runs a task when all answers so far are sent. */
+    void then(Runnable task) {
+        add(DONE, null, task);
+    }
+
+    void fail(StompError error) {
+        add(CompletableFuture.failedFuture(error), null);
+    }
+
+    /** Reads no further frames until a step has ended, and none at all if it fails fatally. Returns its outcome. */
+    <T> CompletableFuture<T> pauseFor(CompletableFuture<T> step) {
+        CompletableFuture<T> checked = step.handleAsync(
+                (result, failure) -> {
+                    if (failure == null) {
+                        return result;
+                    }
+                    StompError error = StompError.of(failure);
+                    if (error.isFatal) {
+                        beginToEnd();
+                    }
+                    throw error;
+                },
+                connection::execute);
+        connection.pauseUntil(checked);
+        return checked;
+    }
+
+    /** Ends the connection after this answer. */
+    void addLast(CompletableFuture<?> outcome, @Nullable ByteString receipt) {
+        beginToEnd();
+        add(outcome, receipt, this::end);
+    }
+
+    private void beginToEnd() {
+        if (!isEnding) {
+            isEnding = true;
+            connection.pauseUntil(connection.socket().closed());
+            onEnding.run();
+        }
+    }
+
+    /** Only the first answer is awaited, so a burst of outcomes costs one task. */
+    private void send() {
+        while (!waiting.isEmpty() && waiting.element().outcome.isDone()) {
+            Answer next = waiting.remove();
+            waitingBytes -= next.bytes;
+            send(next);
+        }
+        if (room != null && waitingBytes <= WAITING_BYTES_MAX / 2) {
+            room.complete(null);
+            room = null;
+        }
+        if (!waiting.isEmpty()) {
+            waiting.element().outcome.whenComplete((result, failure) -> connection.execute(this::send));
+        }
+    }
+
+    private void send(Answer answer) {
+        StompError error = errorOf(answer.outcome);
+        if (error != null) {
+            errors.inc();
+            connection.output().answer(error.frame(version, answer.receipt));
+            if (error.isFatal) {
+                end();
+            }
+            return;
+        }
+        if (answer.receipt != null) {
+            connection
+                    .output()
+                    .answer(new StompFrameWriter("RECEIPT", version)
+                            .header("receipt-id", answer.receipt)
+                            .end());
+        }
+        if (answer.then != null) {
+            answer.then.run();
+        }
+    }
+
+    private static @Nullable StompError errorOf(CompletableFuture<?> done) {
+        try {
+            done.join();
+            return null;
+        } catch (CompletionException | CancellationException e) {
+            return StompError.of(e);
+        }
+    }
+
+    private void end() {
+        beginToEnd();
+        hasEnded = true;
+        waiting.clear();
+        connection.close();
+        onEnded.run();
+    }
+}

@@ -1,0 +1,208 @@
+package io.holdfast.protocols.rabbitmq.stomp;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations.Declared;
+import io.holdfast.protocols.rabbitmq.stomp.StompDestination.Kind;
+import io.holdfast.v1.ErrorReason;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of one connection, and its queues for replies. On the event loop. */
+final class StompSubscriptions {
+    static final int COUNT_MAX = 10_000;
+
+    private static final int SUBSCRIPTION_BYTES = 3 << 10;
+
+    private final StompContext peer;
+    private final NamedQueues queues;
+    private final @Nullable String clientId;
+    private final Map<String, StompSubscription> byKey = new HashMap<>();
+    private final Map<String, TempQueue> tempQueues = new HashMap<>();
+
+    /** What a {@code /temp-queue/} stands for. */
+    private static final class TempQueue {
+        final String name;
+        /** Whether replies go to a subscription that the client has made itself. */
+        boolean isSubscribed;
+
+        TempQueue(String name) {
+            this.name = name;
+        }
+    }
+
+    /** @param clientId of CONNECT */
+    StompSubscriptions(StompContext peer, NamedQueues queues, @Nullable String clientId) {
+        this.peer = peer;
+        this.queues = queues;
+        this.clientId = clientId;
+    }
+
+    CompletableFuture<Void> subscribe(StompFrame frame) {
+        SubscribeHeaders asked = SubscribeHeaders.of(frame);
+        if (byKey.containsKey(asked.key())) {
+            throw StompError.fatal(
+                    "Duplicated subscription identifier", "A subscription with " + asked.key() + " already exists.");
+        }
+        checkRoom();
+        return queueOf(frame, asked.destination()).thenComposeAsync(queue -> start(asked, queue), peer);
+    }
+
+    private void checkRoom() {
+        if (byKey.size() >= COUNT_MAX || tempQueues.size() >= COUNT_MAX) {
+            throw StompError.of(
+                    "Too many subscriptions",
+                    "A connection may have " + COUNT_MAX + " subscriptions, and as many temporary queues.");
+        }
+    }
+
+    private CompletableFuture<String> queueOf(StompFrame frame, StompDestination destination) {
+        return switch (destination.kind()) {
+            case EXCHANGE, TOPIC -> boundQueue(frame, destination);
+            case QUEUE -> {
+                if (destination.endsWithWildcard()) {
+                    throw destination.invalidFor("SUBSCRIBE", "only /topic/ has wildcards");
+                }
+                yield queues.declare(frame, destination).thenApply(declared -> destination.key());
+            }
+            case EXISTING_QUEUE, REPLY_QUEUE -> CompletableFuture.completedFuture(destination.key());
+            case TEMP_QUEUE -> tempQueue(destination).thenComposeAsync(queue -> takeOver(queue, destination), peer);
+        };
+    }
+
+    private CompletableFuture<String> boundQueue(StompFrame frame, StompDestination destination) {
+        return peer.declarations()
+                .declareQueue(QueueHeaders.ofSubscription(frame, destination, clientId))
+                .thenApply(Declared::name)
+                .thenComposeAsync(
+                        queue -> peer.declarations()
+                                .bind(destination.binding(queue))
+                                .thenApply(bound -> queue),
+                        peer);
+    }
+
+    private CompletableFuture<TempQueue> tempQueue(StompDestination destination) {
+        TempQueue known = tempQueues.get(destination.key());
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return peer.declarations()
+                .declareQueue(QueueHeaders.PRIVATE)
+                .thenApplyAsync(
+                        declared ->
+                                tempQueues.computeIfAbsent(destination.key(), key -> new TempQueue(declared.name())),
+                        peer);
+    }
+
+    /** ActiveMQ's clients subscribe to their temporary queue, which RabbitMQ's get with {@code reply-to}. */
+    private CompletableFuture<String> takeOver(TempQueue queue, StompDestination destination) {
+        queue.isSubscribed = true;
+        StompSubscription implied =
+                byKey.get(SubscribeHeaders.ofReplies(destination).key());
+        return (implied == null ? StompReplyQueue.DONE : cancel(implied)).thenApply(cancelled -> queue.name);
+    }
+
+    private CompletableFuture<Void> start(SubscribeHeaders asked, String queue) {
+        if (peer.answers().isEnding()) {
+            return StompReplyQueue.DONE;
+        }
+        peer.connection().socket().takeMemory(SUBSCRIPTION_BYTES);
+        StompSubscription subscription = new StompSubscription(peer, asked, queue, this::ended);
+        byKey.put(asked.key(), subscription);
+        peer.metrics().consumers().inc();
+        return subscription.start();
+    }
+
+    /** The name of the queue that a {@code /temp-queue/} stands for; null if the connection has not used it yet. */
+    @Nullable
+    String nameOf(StompDestination temporary) {
+        TempQueue queue = tempQueues.get(temporary.key());
+        return queue == null ? null : queue.name;
+    }
+
+    /** Subscribes to a {@code /temp-queue/}, unless the client gets its messages already. */
+    CompletableFuture<Void> awaitReplies(StompDestination temporary) {
+        SubscribeHeaders asked = SubscribeHeaders.ofReplies(temporary);
+        TempQueue known = tempQueues.get(temporary.key());
+        if (known != null && (known.isSubscribed || byKey.containsKey(asked.key()))) {
+            return StompReplyQueue.DONE;
+        }
+        checkRoom();
+        return tempQueue(temporary).thenComposeAsync(queue -> start(asked, queue.name), peer);
+    }
+
+    CompletableFuture<?> unsubscribe(StompFrame frame) {
+        String id = frame.text("id");
+        String destination = frame.text("destination");
+        String ofActiveMq = QueueHeaders.activeMqName(frame, clientId);
+        boolean deletes = QueueHeaders.isDurable(frame);
+        StompSubscription subscription = byKey.get(SubscribeHeaders.key(id, destination));
+        if (ofActiveMq != null) {
+            return (subscription == null ? StompReplyQueue.DONE : cancel(subscription))
+                    .thenComposeAsync(cancelled -> delete(ofActiveMq), peer);
+        }
+        if (id == null && destination == null) {
+            throw StompError.of("Missing destination or id", "UNSUBSCRIBE must include a 'destination' or 'id' header");
+        }
+        if (subscription == null) {
+            throw StompError.of(
+                    "No subscription found",
+                    "UNSUBSCRIBE must refer to an existing subscription.\nSubscription to "
+                            + SubscribeHeaders.key(id, destination) + " not found.");
+        }
+        CompletableFuture<Void> cancelled = cancel(subscription);
+        return deletes && subscription.asked.destination().kind() == Kind.TOPIC
+                ? cancelled.thenComposeAsync(done -> delete(subscription.queue), peer)
+                : cancelled;
+    }
+
+    private CompletableFuture<Long> delete(String queue) {
+        return peer.declarations().deleteQueue(queue, false, false);
+    }
+
+    private CompletableFuture<Void> cancel(StompSubscription subscription) {
+        remove(subscription);
+        return subscription.cancel();
+    }
+
+    private boolean remove(StompSubscription subscription) {
+        queues.forget(subscription.queue);
+        boolean wasActive = byKey.remove(subscription.asked.key(), subscription);
+        if (wasActive) {
+            peer.connection().socket().releaseMemory(SUBSCRIPTION_BYTES);
+            peer.metrics().consumers().dec();
+        }
+        return wasActive;
+    }
+
+    private void ended(StompSubscription subscription, Refusal cause) {
+        if (!remove(subscription)) {
+            return;
+        }
+        subscription.cancel();
+        if (cause.reason() != ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND) {
+            peer.answers().fail(StompError.of(cause));
+            return;
+        }
+        SubscribeHeaders asked = subscription.asked;
+        StompError error = StompError.of(
+                "Server cancelled subscription",
+                "No more messages will be delivered for " + asked.key() + ": " + cause.message());
+        String id = Objects.requireNonNullElse(asked.id(), asked.destination().text());
+        peer.metrics().errors().inc();
+        peer.connection()
+                .output()
+                .answer(error.head(peer.answers().version())
+                        .header("subscription", id)
+                        .end(error.body()));
+    }
+
+    /** The connection ends. */
+    void stop() {
+        byKey.values().forEach(StompSubscription::cancel);
+        peer.metrics().consumers().dec(byKey.size());
+        byKey.clear();
+    }
+}

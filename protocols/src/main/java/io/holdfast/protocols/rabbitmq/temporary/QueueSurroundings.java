@@ -1,6 +1,0 @@
-package io.holdfast.protocols.rabbitmq.temporary;
-
-import io.holdfast.node.message.DeadLetterRoute;
-
-/** What all temporary queues of a node share. */
-record QueueSurroundings(QueueClock clock, QueueMemory memory, DeadLetterRoute deadLetters, TemporaryMetrics metrics) {}

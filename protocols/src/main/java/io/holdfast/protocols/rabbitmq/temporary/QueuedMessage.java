@@ -1,0 +1,90 @@
+package io.holdfast.protocols.rabbitmq.temporary;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.MessageProperty;
+import io.holdfast.node.subject.live.FanoutMemory;
+import io.holdfast.v1.TypedValue;
+import java.util.Map;
+
+/** A message in a temporary queue. The lock of the queue guards it. Times are those of {@link QueueClock}. */
+final class QueuedMessage {
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** About the heap of a message without content, in the sorted sets of its queue. */
+    static final int MESSAGE_BYTES = 400;
+    /** The same for a property, a header, or a value in a header. */
+    private static final int VALUE_BYTES = 100;
+
+    private static final MessageProperty[] PROPERTIES = MessageProperty.values();
+
+    final BrokerMessage message;
+    /** What it counts for in the memory of its queue. */
+    final long bytes;
+    /** Large entries with the same object here count their content once in the memory of the node. */
+    final Object content;
+
+    final int priority;
+    /** Its place among the messages of the same priority, or of the same time. */
+    long number;
+    /** When its delay ends, and from then on when it expires. */
+    long deadline;
+
+    /** It expires on arrival, unless a consumer takes it. */
+    boolean cannotWait;
+
+    int deliveries;
+
+    QueuedMessage(BrokerMessage message, int priority, boolean mayShare) {
+        this.message = message;
+        this.priority = priority;
+        bytes = bytesOf(message);
+        content = mayShare ? message : this;
+    }
+
+    boolean isLarge() {
+        return isLarge(bytes);
+    }
+
+    static boolean isLarge(long bytes) {
+        return bytes - MESSAGE_BYTES >= FanoutMemory.SHARED_BYTES_MIN;
+    }
+
+    long contentBytes() {
+        return bytes - MESSAGE_BYTES;
+    }
+
+    /** What it counts for in the queue's own limit of bytes. */
+    int bodyBytes() {
+        return message.body().size();
+    }
+
+    static long bytesOf(BrokerMessage message) {
+        long bytes = MESSAGE_BYTES + message.body().size() + bytesOf(message.headers());
+        for (MessageProperty property : PROPERTIES) {
+            ByteString value = message.properties().bytes(property);
+            bytes += value == null ? 0 : VALUE_BYTES + value.size();
+        }
+        return bytes + message.exchange().length() + message.routingKey().length();
+    }
+
+    private static long bytesOf(Map<String, TypedValue> fields) {
+        long bytes = 0;
+        for (Map.Entry<String, TypedValue> field : fields.entrySet()) {
+            bytes += VALUE_BYTES + field.getKey().length() + bytesOf(field.getValue());
+        }
+        return bytes;
+    }
+
+    private static long bytesOf(TypedValue value) {
+        return VALUE_BYTES
+                + switch (value.getKindCase()) {
+                    case TABLE -> bytesOf(value.getTable().getFieldsMap());
+                    case LIST ->
+                        value.getList().getValuesList().stream()
+                                .mapToLong(QueuedMessage::bytesOf)
+                                .sum();
+                    default -> value.getSerializedSize();
+                };
+    }
+}

@@ -1,0 +1,247 @@
+package io.holdfast.protocols.rabbitmq.temporary;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.request.Errors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer of a temporary queue, on the node of its connection. It passes offers to its receiver, and pays for them with its credits.
+ *
+ * <p>It tells the queue how much credit there is, and takes the credit only when a message arrives. So an idle consumer blocks no credit
+ * that it shares with others. If the credit is gone by then, the queue takes the rest back. The consumer then takes credit in advance for as
+ * long as the queue has messages, since a queue on another node would lose each race otherwise. Any thread.
+ */
+final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
+    /** So many offers can be on their way, or wait for the receiver. */
+    static final int WINDOW = 512;
+
+    /** With less room than this, the queue learns of each settled message. With more, a few do not matter. */
+    private static final int EXACT_ROOM = 16;
+
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final MessageReceiver receiver;
+    private final Pump pump = new Pump(this::step);
+    private final CombinedCredit credits;
+    private final Queue<Offer> offers = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    private volatile @Nullable QueueSubscription subscription;
+    private volatile boolean isCancelled;
+    private volatile @Nullable Refusal endCause;
+
+    // Only for the pump.
+    private int round;
+    private long taken;
+    private int announced;
+    private boolean takesInAdvance;
+    private int advance;
+    private CompletableFuture<?> advanceServed = DONE;
+    private CompletableFuture<?> receiverReady = DONE;
+    private boolean isStopped;
+
+    private record Offer(int round, OfferedMessage message) {}
+
+    private TemporaryConsumer(ConsumerOptions terms, MessageReceiver receiver) {
+        this.receiver = receiver;
+        credits = new CombinedCredit(terms.credits(), pump);
+    }
+
+    static CompletableFuture<QueueConsumer> start(QueueAccess queue, ConsumerOptions terms, MessageReceiver receiver) {
+        TemporaryConsumer feed = new TemporaryConsumer(terms, receiver);
+        feed.announced = feed.credits.available(WINDOW);
+        return queue.subscribe(terms.isExclusive(), terms.priority(), feed.announced, feed)
+                .whenComplete(feed::subscribed)
+                .thenApply(started -> feed);
+    }
+
+    private void subscribed(@Nullable QueueSubscription started, @Nullable Throwable failure) {
+        if (started == null) {
+            credits.giveBack(0);
+        } else {
+            subscription = started;
+            pump.run();
+        }
+    }
+
+    @Override
+    public void offer(int offerRound, OfferedMessage message) {
+        offers.add(new Offer(offerRound, message));
+    }
+
+    @Override
+    public void wake() {
+        pump.run();
+    }
+
+    @Override
+    public void ended(Refusal cause) {
+        endCause = cause;
+        pump.run();
+    }
+
+    @Override
+    public CompletableFuture<Void> cancel() {
+        isCancelled = true;
+        pump.run();
+        return over;
+    }
+
+    private void step() {
+        QueueSubscription queue = subscription;
+        if (queue == null) {
+            return;
+        }
+        if (!isStopped && (isCancelled || endCause != null)) {
+            stop(queue);
+        }
+        if (isStopped) {
+            forget(takeOffers());
+        } else if (receiverReady.isDone()) {
+            boolean isServed = advanceServed.isDone(); // before the offers are read, so that none of them is missed
+            List<OfferedMessage> offered = takeOffers();
+            if (!offered.isEmpty()) {
+                pass(queue, offered);
+            } else if (isServed) {
+                askForMore(queue);
+            }
+        }
+    }
+
+    private void stop(QueueSubscription queue) {
+        isStopped = true;
+        CompletableFuture<Void> left = queue.cancel(taken);
+        credits.giveBack(advance);
+        Refusal cause = endCause;
+        if (cause != null && !isCancelled) {
+            receiver.ended(cause);
+        }
+        left.thenRun(() -> over.complete(null));
+    }
+
+    private List<OfferedMessage> takeOffers() {
+        List<OfferedMessage> offered = new ArrayList<>();
+        for (Offer offer = offers.poll(); offer != null; offer = offers.poll()) {
+            if (offer.round == round) {
+                offered.add(offer.message);
+            } else {
+                forget(List.of(offer.message));
+            }
+        }
+        return offered;
+    }
+
+    /** The queue has taken them back. A link keeps their numbers until they are settled. */
+    private static void forget(List<OfferedMessage> takenBack) {
+        takenBack.forEach(message -> message.settle(Verdict.RELEASE));
+    }
+
+    private void pass(QueueSubscription queue, List<OfferedMessage> offered) {
+        int paid = Math.min(advance, offered.size());
+        advance -= paid;
+        paid += credits.take(offered.size() - paid);
+        taken += paid;
+        if (paid < offered.size()) {
+            round++;
+            takesInAdvance = true;
+        }
+        allow(queue, takesInAdvance ? advance : credits.available(WINDOW));
+        forget(offered.subList(paid, offered.size()));
+        if (paid > 0) {
+            receive(offered.subList(0, paid));
+        }
+        if (takesInAdvance) {
+            pump.run();
+        }
+    }
+
+    private void receive(List<OfferedMessage> messages) {
+        List<HeldMessage> paid = new ArrayList<>(messages.size());
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        for (OfferedMessage message : messages) {
+            message.countUntil(sent);
+            paid.add(new Paid(message));
+        }
+        try {
+            receiverReady = wakeAfter(receiver.receive(paid).whenComplete((room, failure) -> sent.complete(null)));
+        } catch (RuntimeException e) {
+            sent.complete(null);
+            ended(Errors.refusal(e));
+            paid.forEach(message -> message.settle(Verdict.RELEASE));
+        }
+    }
+
+    private void askForMore(QueueSubscription queue) {
+        if (advance > 0) { // the queue has run out of messages
+            takesInAdvance = false;
+            credits.giveBack(advance);
+            advance = 0;
+        }
+        if (takesInAdvance) {
+            advance = credits.take(WINDOW);
+            if (advance > 0) {
+                allow(queue, advance);
+                advanceServed = wakeAfter(queue.served());
+                pump.run();
+            }
+            return;
+        }
+        int room = credits.available(WINDOW);
+        if (room - announced > announced / EXACT_ROOM) {
+            allow(queue, room);
+        }
+    }
+
+    private void allow(QueueSubscription queue, int room) {
+        announced = room;
+        queue.allow(round, taken, room);
+    }
+
+    private CompletableFuture<?> wakeAfter(CompletableFuture<?> event) {
+        if (!event.isDone()) {
+            event.whenComplete((result, failure) -> pump.run());
+        }
+        return event;
+    }
+
+    /** A message that has taken credit. */
+    private final class Paid implements HeldMessage {
+        private final HeldMessage held;
+        private final AtomicBoolean isSettled = new AtomicBoolean();
+
+        Paid(HeldMessage held) {
+            this.held = held;
+        }
+
+        @Override
+        public BrokerMessage message() {
+            return held.message();
+        }
+
+        @Override
+        public int deliveryCount() {
+            return held.deliveryCount();
+        }
+
+        @Override
+        public void settle(Verdict verdict) {
+            if (isSettled.compareAndSet(false, true)) {
+                held.settle(verdict); // first, so that a requeued message is the next one
+                credits.giveBack(1);
+                pump.run();
+            }
+        }
+    }
+}
