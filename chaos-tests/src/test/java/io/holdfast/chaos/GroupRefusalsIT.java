@@ -176,7 +176,7 @@ class GroupRefusalsIT extends HealthyCluster {
         ManagedChannel channel = connect("eve");
         var eve = ConsumerGroupServiceGrpc.newBlockingStub(channel);
         var queues = QueueGroupServiceGrpc.newBlockingStub(channel);
-        List<ThrowingCallable> calls = List.of(
+        List<ThrowingCallable> withoutName = List.of(
                 () -> eve.commitOffsets(commit("workers", owned.build(), 0)),
                 () -> eve.heartbeat(joining("workers", "own")),
                 () -> eve.leaveConsumerGroup(LeaveConsumerGroupRequest.newBuilder()
@@ -185,7 +185,13 @@ class GroupRefusalsIT extends HealthyCluster {
                         .build()),
                 () -> eve.deleteConsumerGroup(DeleteConsumerGroupRequest.newBuilder()
                         .setName("workers")
-                        .build()),
+                        .build()));
+        withoutName.forEach(call -> assertThatThrownBy(call)
+                .hasMessageContaining("PERMISSION_DENIED")
+                .hasMessageContaining("permission to consume")
+                .hasMessageNotContaining("payroll"));
+
+        List<ThrowingCallable> calls = List.of(
                 () -> queues.seekQueueGroup(SeekQueueGroupRequest.newBuilder()
                         .setTopic("payroll")
                         .setName("workers")

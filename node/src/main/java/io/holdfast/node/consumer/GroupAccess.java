@@ -114,7 +114,13 @@ public final class GroupAccess {
 
     /** @throws Refusal if the caller may not read one of the topics that exist */
     void checkRead(RequestContext context, String call, Collection<Long> topicIds) {
-        existing(topicIds).forEach(topic -> access.check(context, call, read(topic.getName())));
+        existing(topicIds)
+                .forEach(topic -> access.checkFound(
+                        context,
+                        call,
+                        List.of(read(topic.getName())),
+                        topic.getName(),
+                        "consume the topic with this id"));
     }
 
     /** @throws Refusal if the heartbeat would continue or replace a member of other users, or could release their records */
@@ -170,8 +176,12 @@ public final class GroupAccess {
             RequestContext context, String call, Action action, String group, ConsumerGroupViews views) {
         existing(views.readTopicIds(group))
                 .filter(topic -> keepsRecordsForGroups(topic) && !mayRead(context, topic.getName()))
-                .forEach(topic ->
-                        access.check(context, call, List.of(Need.group(action, group), read(topic.getName()))));
+                .forEach(topic -> access.checkFound(
+                        context,
+                        call,
+                        List.of(Need.group(action, group), read(topic.getName())),
+                        topic.getName(),
+                        "consume all topics of group '" + group + "'"));
     }
 
     private Stream<TopicRow> existing(Collection<Long> topicIds) {

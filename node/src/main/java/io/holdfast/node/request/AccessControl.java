@@ -91,11 +91,21 @@ public final class AccessControl {
      * @throws Refusal if the caller may not see the topic
      */
     public void checkFound(RequestContext context, String call, String topic, String what) {
+        checkFound(context, call, List.of(Need.topic(Action.ACTION_DESCRIBE, topic)), topic, "describe " + what);
+    }
+
+    /**
+     * The same for any permissions. The refusal names the topic only to a caller who may see it.
+     *
+     * @param permission what other callers are told to ask for
+     */
+    public void checkFound(RequestContext context, String call, List<Need> needs, String topic, String permission) {
         try {
-            check(context, call, Need.topic(Action.ACTION_DESCRIBE, topic));
+            check(context, call, needs);
         } catch (Refusal e) {
             throw e.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED
-                    ? Refusal.of(e.reason(), "ask an administrator for the permission to describe " + what, e.facts())
+                            && !maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic)
+                    ? Refusal.of(e.reason(), "ask an administrator for the permission to " + permission, e.facts())
                     : e;
         }
     }
