@@ -4,19 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.HomeTopics;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.session.Device.Received;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
-import io.holdfast.client.TopicConfig;
 import io.holdfast.v1.DescribeSessionRequest;
-import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.ListQueueGroupsRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.SessionServiceGrpc;
-import io.holdfast.v1.TopicServiceGrpc;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -319,7 +316,7 @@ class MqttDeliveryIT {
         client.topics().update("again", config -> config.subjects("again-not.>"));
         resume(2, "again", 10).close();
         client.topics().update("again", config -> config.subjects("again.>"));
-        awaitMetadata("again");
+        HomeTopics.awaitMetadata(cluster, "again");
         write("again", List.of("again/a=2"));
 
         try (Device third = resume(3, "again", 10)) {
@@ -409,7 +406,7 @@ class MqttDeliveryIT {
 
     private static void list(String topic, String... subjects) {
         client.topics().update(topic, config -> config.subjects(subjects));
-        awaitMetadata(topic);
+        HomeTopics.awaitMetadata(cluster, topic);
     }
 
     private static Map<String, List<String>> byTopic(List<String> messages) {
@@ -556,26 +553,7 @@ class MqttDeliveryIT {
     }
 
     private static void createHome(String topic, int partitions, int replicas, String... subjects) {
-        client.topics()
-                .create(
-                        topic,
-                        TopicConfig.builder()
-                                .partitions(partitions)
-                                .replicas(replicas)
-                                .subjects(subjects)
-                                .build());
-        client.topics().offsets(topic, Position.latest()); // waits for the leaders
-        awaitMetadata(topic);
-    }
-
-    private static void awaitMetadata(String topic) {
-        GetTopicRequest current = GetTopicRequest.newBuilder()
-                .setName(topic)
-                .setLinearizable(true)
-                .build();
-        for (int node = 1; node <= 3; node++) {
-            TopicServiceGrpc.newBlockingStub(cluster.channel(node)).getTopic(current);
-        }
+        HomeTopics.create(cluster, client, topic, partitions, replicas, subjects);
     }
 
     /** With the Java client. */

@@ -9,18 +9,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.HomeTopics;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Message;
-import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
-import io.holdfast.client.TopicConfig;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.MessageResult;
 import io.holdfast.v1.PublishMessagesRequest;
 import io.holdfast.v1.Record;
@@ -30,7 +28,6 @@ import io.holdfast.v1.SubjectMessage;
 import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.SubjectServiceGrpc.SubjectServiceBlockingStub;
 import io.holdfast.v1.SubscribeRequest;
-import io.holdfast.v1.TopicServiceGrpc;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -126,7 +123,7 @@ class SubscribeIT {
         publish(1, messages.subList(0, 50));
         client.topics().update("moved-from", config -> config.subjects("moved-not"));
         client.topics().update("moved-to", config -> config.subjects("moved.>"));
-        spread("moved-to");
+        HomeTopics.awaitMetadata(cluster, "moved-to");
         publish(1, messages.subList(50, 60));
 
         try (GrpcSubscriber resumed = subscribe(2, to("moved.>").setAfter(position))) {
@@ -147,12 +144,12 @@ class SubscribeIT {
             publish(1, "later.a=1");
             client.topics().update("later-old", config -> config.subjects("later.b"));
             client.topics().update("later-new", config -> config.subjects("later.a", "later.c"));
-            spread("later-new");
+            HomeTopics.awaitMetadata(cluster, "later-new");
             publish(1, "later.b=2", "later.c=3");
             assertThat(subscriber.take(3)).containsExactlyInAnyOrder("later.a=1", "later.b=2", "later.c=3");
 
             client.topics().delete("later-old");
-            spread("later-new");
+            HomeTopics.awaitMetadata(cluster, "later-new");
             publish(3, "later.b=live");
             assertThat(subscriber.take(1)).containsExactly("later.b=live");
         }
@@ -373,34 +370,7 @@ class SubscribeIT {
     }
 
     private static void createHome(String topic, int partitions, int replicas, String... subjects) {
-        client.topics()
-                .create(
-                        topic,
-                        TopicConfig.builder()
-                                .partitions(partitions)
-                                .replicas(replicas)
-                                .subjects(subjects)
-                                .build());
-        client.topics().offsets(topic, Position.latest()); // waits for the leaders
-        spread(topic);
-    }
-
-    /** Returns when all nodes have the present metadata. */
-    private static void spread(String topic) {
-        GetTopicRequest request = GetTopicRequest.newBuilder()
-                .setName(topic)
-                .setLinearizable(true)
-                .build();
-        for (int node = 1; node <= 3; node++) {
-            TopicServiceGrpc.TopicServiceBlockingStub topics = TopicServiceGrpc.newBlockingStub(cluster.channel(node));
-            RunningCluster.await("current metadata", RunningCluster.PATIENCE, () -> {
-                try {
-                    return topics.getTopic(request).hasTopic();
-                } catch (StatusRuntimeException e) {
-                    return false;
-                }
-            });
-        }
+        HomeTopics.create(cluster, client, topic, partitions, replicas, subjects);
     }
 
     private static SubscribeRequest.Builder to(String... filters) {
