@@ -239,6 +239,32 @@ class GatewaysIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldStoreAMessageOnlyWithThePermission(ConfirmedPublish publish) throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        scene.createTopic();
+        String target = publish.needed == ResourceType.TOPIC ? scene.name : scene.name + ".a";
+        if (publish.needed == ResourceType.SUBJECT) {
+            client.topics().update(scene.name, config -> config.subjects(target));
+        }
+        Login login = newUser(scene);
+        Need need = new Need(Action.PUBLISH, publish.needed);
+        client.security().grant(allBut(need, login.user(), target));
+        client.security()
+                .grant(List.of(new Permission(login.user(), Action.PUBLISH, ResourceType.EXCHANGE, "/amq.topic")));
+
+        assertThatThrownBy(() -> publish.send(login, scene, target, true)).hasMessageContaining(publish.denial);
+        assertThat(audit.take(login.user())).singleElement().asString().contains(" refused ", need.text(target));
+
+        client.security().grant(List.of(need.of(login.user(), target)));
+        publish.send(login, scene, target, false);
+        RunningCluster.await(
+                "the record", RunningCluster.PATIENCE, () -> scene.values().size() > 2);
+        assertThat(scene.values()).containsExactly("a", "b", "c");
+        assertThat(audit.take(login.user())).isEmpty();
+    }
+
     /** A gateway can find a request invalid before the operation sees it. */
     @ParameterizedTest
     @EnumSource

@@ -2,9 +2,16 @@ package io.holdfast.chaos.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.auth.ApiKeyCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.holdfast.chaos.AmqpClients;
+import io.holdfast.chaos.MqttDialogue;
+import io.holdfast.chaos.NatsClients;
+import io.holdfast.chaos.PubSubProject;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.StompWire;
 import io.holdfast.cli.security.CertificateAuthority;
+import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -35,6 +42,39 @@ record Login(RunningCluster cluster, String user, boolean isEncrypted) {
     /** The value of the header {@code Authorization}. */
     String basic() {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + PASSWORD).getBytes(UTF_8));
+    }
+
+    com.rabbitmq.client.Connection amqp(AmqpClients clients) throws Exception {
+        return clients.connect(cluster.amqpAddress(NODE), factory -> {
+            factory.useSslProtocol(tls());
+            factory.setUsername(user);
+            factory.setPassword(PASSWORD);
+        });
+    }
+
+    StompWire stomp() throws IOException {
+        StompWire wire = new StompWire(cluster.stompAddress(NODE), tls().getSocketFactory());
+        wire.connect("login:" + user, "passcode:" + PASSWORD);
+        return wire;
+    }
+
+    MqttDialogue mqtt() throws IOException {
+        MqttDialogue device = new MqttDialogue(cluster.mqttAddress(NODE), tls().getSocketFactory());
+        device.send("10 'MQTT 05 c2 0000 [ ] ' '" + user + " " + MqttDialogue.string(PASSWORD))
+                .expectStart("20 00 00");
+        return device;
+    }
+
+    io.nats.client.Connection nats(NatsClients clients) throws Exception {
+        return clients.connect(
+                cluster.natsAddress(NODE), options -> options.sslContext(tls()).userInfo(user, PASSWORD));
+    }
+
+    /** With a new API key of the user. */
+    PubSubProject pubSub(HoldfastClient administrator) throws IOException {
+        String key =
+                administrator.security().createApiKey(user, "for a test", null).secret();
+        return PubSubProject.secured(cluster, NODE, "holdfast", ApiKeyCredentials.create(key));
     }
 
     SSLContext tls() {

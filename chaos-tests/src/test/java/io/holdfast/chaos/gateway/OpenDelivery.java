@@ -2,7 +2,6 @@ package io.holdfast.chaos.gateway;
 
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.google.auth.ApiKeyCredentials;
 import com.google.common.base.Throwables;
 import com.rabbitmq.client.Channel;
 import io.holdfast.chaos.AmqpClients;
@@ -74,12 +73,7 @@ enum OpenDelivery {
 
     private static String amqp(Login login, String key, Runnable onMessage) throws Exception {
         try (AmqpClients amqp = new AmqpClients()) {
-            Channel channel = amqp.connect(login.cluster().amqpAddress(Login.NODE), factory -> {
-                        factory.useSslProtocol(login.tls());
-                        factory.setUsername(login.user());
-                        factory.setPassword(Login.PASSWORD);
-                    })
-                    .createChannel();
+            Channel channel = login.amqp(amqp).createChannel();
             CompletableFuture<String> error = new CompletableFuture<>();
             channel.addShutdownListener(signal -> error.complete(AmqpClients.describe(signal)));
             String queue = channel.queueDeclare().getQueue();
@@ -91,9 +85,7 @@ enum OpenDelivery {
     }
 
     private static String stomp(Login login, String key, Runnable onMessage) throws IOException {
-        try (StompWire wire = new StompWire(
-                login.cluster().stompAddress(Login.NODE), login.tls().getSocketFactory())) {
-            wire.connect("login:" + login.user(), "passcode:" + Login.PASSWORD);
+        try (StompWire wire = login.stomp()) {
             wire.write("SUBSCRIBE", "", "id:1", "destination:/topic/" + key);
             StompWire.Frame frame = wire.next();
             for (; frame.command().equals("MESSAGE"); frame = wire.next()) {
@@ -104,10 +96,7 @@ enum OpenDelivery {
     }
 
     private static String mqtt(Login login, String filter, Runnable onMessage) throws IOException {
-        try (MqttDialogue device = new MqttDialogue(
-                login.cluster().mqttAddress(Login.NODE), login.tls().getSocketFactory())) {
-            device.send("10 'MQTT 05 c2 0000 [ ] ' '" + login.user() + " " + MqttDialogue.string(Login.PASSWORD))
-                    .expectStart("20 00 00");
+        try (MqttDialogue device = login.mqtt()) {
             String packet = device.send("82 0001 [ ] '" + filter + " 01").next();
             for (;
                     packet.startsWith("3") || packet.equals(MqttDialogue.hex("90 0001 [ ] 01"));
@@ -123,22 +112,13 @@ enum OpenDelivery {
 
     private static String nats(Login login, String subject, Runnable onMessage) throws Exception {
         try (NatsClients nats = new NatsClients()) {
-            nats.connect(
-                            login.cluster().natsAddress(Login.NODE),
-                            options -> options.sslContext(login.tls()).userInfo(login.user(), Login.PASSWORD))
-                    .createDispatcher(message -> onMessage.run())
-                    .subscribe(subject);
+            login.nats(nats).createDispatcher(message -> onMessage.run()).subscribe(subject);
             return nats.nextError();
         }
     }
 
     private static String pubSub(Login login, Scene scene, Runnable onMessage) throws IOException {
-        String key = scene.client
-                .security()
-                .createApiKey(login.user(), "for a test", null)
-                .secret();
-        try (PubSubProject project =
-                PubSubProject.secured(login.cluster(), Login.NODE, "holdfast", ApiKeyCredentials.create(key))) {
+        try (PubSubProject project = login.pubSub(scene.client)) {
             return Throwables.getRootCause(catchThrowable(
                             () -> project.listenUntilFailure(project.name("subscriptions/" + scene.name), onMessage)))
                     .toString();
