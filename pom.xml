@@ -16,6 +16,7 @@
     <module>consensus</module>
     <module>client</module>
     <module>node</module>
+    <module>protocols</module>
     <module>testing</module>
     <module>examples/java</module>
     <module>bench</module>
@@ -101,6 +102,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocols</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-cli</artifactId><version>${project.version}</version></dependency>

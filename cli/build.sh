@@ -2,7 +2,7 @@
 # shellcheck shell=sh disable=SC2154 # $home and the arguments are those of ../holdfast
 
 # The fault-injection tests are a module of their own, on top of the others; most people never need them.
-modules="proto record storage consensus client node bench cli"
+modules="proto record storage consensus client node protocols bench cli"
 case ${1:-} in
   chaos|verify) modules="$modules chaos-tests" ;;
 esac

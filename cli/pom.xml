@@ -11,6 +11,7 @@
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocols</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-bench</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><scope>runtime</scope></dependency>

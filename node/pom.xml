@@ -14,10 +14,6 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId></dependency>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
-    <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-cloud-pubsub-v1</artifactId></dependency>
-    <dependency><groupId>com.google.api.grpc</groupId><artifactId>grpc-google-cloud-pubsub-v1</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
@@ -57,6 +53,11 @@
           </target></configuration>
         </execution></executions>
       </plugin>
+      <!-- The tests of protocols use the fakes of these tests. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>test-classes</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -66,56 +67,8 @@
       <id>tests</id>
       <activation><property><name>!launcher</name></property></activation>
       <dependencies>
-        <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><scope>test</scope></dependency>
       </dependencies>
-    </profile>
-    <!-- Gives random bytes to the parser of each protocol. Jazzer writes an input that fails to the folder target. -->
-    <profile>
-      <id>fuzz</id>
-      <properties><holdfast.fuzz-seconds>60</holdfast.fuzz-seconds></properties>
-      <dependencies>
-        <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
-      </dependencies>
-      <build><plugins><plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution>
-          <id>fuzz</id><phase>process-test-classes</phase><goals><goal>run</goal></goals>
-          <configuration><target>
-            <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
-                fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.protocols.nats.NatsParserFuzzer"/>
-              <arg value="--instrumentation_includes=io.holdfast.**"/>
-              <!-- The hooks for Unsafe fail inside Netty. -->
-              <arg value="--custom_hook_includes=io.holdfast.**"/>
-              <arg value="-dict=${project.build.testOutputDirectory}/nats-fuzz.dict"/>
-              <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
-            </java>
-            <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
-                fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.protocols.rabbitmq.amqp.AmqpParserFuzzer"/>
-              <arg value="--instrumentation_includes=io.holdfast.**"/>
-              <arg value="--custom_hook_includes=io.holdfast.**"/>
-              <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
-            </java>
-            <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
-                fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.protocols.rabbitmq.stomp.FrameParserFuzzer"/>
-              <arg value="--instrumentation_includes=io.holdfast.**"/>
-              <arg value="--custom_hook_includes=io.holdfast.**"/>
-              <arg value="-dict=${project.build.testOutputDirectory}/stomp-fuzz.dict"/>
-              <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
-            </java>
-            <java classname="com.code_intelligence.jazzer.Jazzer" classpathref="maven.test.classpath" dir="${project.build.directory}"
-                fork="true" failonerror="true">
-              <arg value="--target_class=io.holdfast.protocols.mqtt.wire.CodecFuzzer"/>
-              <arg value="--instrumentation_includes=io.holdfast.**:io.netty.handler.codec.mqtt.**"/>
-              <arg value="--custom_hook_includes=io.holdfast.**"/>
-              <arg value="-max_total_time=${holdfast.fuzz-seconds}"/>
-            </java>
-          </target></configuration>
-        </execution></executions>
-      </plugin></plugins></build>
     </profile>
   </profiles>
 </project>

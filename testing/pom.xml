@@ -11,6 +11,7 @@
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocols</artifactId></dependency>
     <!-- The parent has it for tests only. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>compile</scope></dependency>
     <!-- Who uses HoldfastContainer has it already. -->

@@ -1,11 +1,16 @@
 package io.holdfast.chaos;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -30,15 +35,32 @@ import org.junit.jupiter.api.Test;
 
 /** Which room may see which. The poms fence the modules; this fences packages and third parties. */
 class ArchitectureTest {
-    private static final String GATEWAYS = "io.holdfast.node.gateway.";
+    /** They keep the state of a protocol, or check its permissions. */
+    private static final DescribedPredicate<JavaClass> MODELS = resideInAnyPackage(
+            "io.holdfast.protocols.kafka..",
+            "io.holdfast.protocols.mqtt.retained..",
+            "io.holdfast.protocols.mqtt.session..",
+            "io.holdfast.protocols.pubsub.project..",
+            "io.holdfast.protocols.rabbitmq.channel..",
+            "io.holdfast.protocols.rabbitmq.exchange..",
+            "io.holdfast.protocols.rabbitmq.temporary..");
 
-    /** What a gateway sees of Holdfast besides its own classes: packages, and single classes that check each request or have no access to the node. */
-    private static final Set<String> SEEN_BY_GATEWAYS = Set.of(
+    /** They only translate. A new package of a protocol is one of them. */
+    private static final DescribedPredicate<JavaClass> CODECS = resideInAnyPackage(
+                    "io.holdfast.node.gateway.*..", "io.holdfast.protocols.*..")
+            .and(not(MODELS));
+
+    /**
+     * What a codec sees of Holdfast besides its own classes: packages, and single classes that check each request or have no access to the
+     * node. This list and the next may only shrink.
+     */
+    private static final Set<String> SEEN_BY_CODECS = Set.of(
             "io.holdfast.v1",
             "io.holdfast.record",
-            "io.holdfast.record.text",
             "io.holdfast.subject",
             "io.holdfast.node.gateway",
+            "io.holdfast.protocols.kafka",
+            "io.holdfast.protocols.pubsub.project",
             "io.holdfast.protocols.rabbitmq.channel",
             "io.holdfast.node.message",
             "io.holdfast.node.subject.router",
@@ -49,7 +71,6 @@ class ArchitectureTest {
             "io.holdfast.consensus.Refusal",
             "io.holdfast.consensus.Timer",
             "io.holdfast.consensus.WakeUps",
-            "io.holdfast.consensus.metadata.FeatureLevel",
             "io.holdfast.node.subject.live.SubscriberBacklog",
             "io.holdfast.node.subject.live.LiveMessage",
             "io.holdfast.node.subject.live.LiveReceiver",
@@ -72,9 +93,50 @@ class ArchitectureTest {
             "io.holdfast.node.request.RequestContext",
             "io.holdfast.node.request.RequestStream",
             "io.holdfast.node.request.ResponseStream",
-            "io.holdfast.node.request.StreamOperation",
             "io.holdfast.node.request.SubjectNames",
             "io.holdfast.node.request.UpdateMask");
+
+    /** The packages that a model sees besides the models of its protocol. */
+    private static final Set<String> SEEN_BY_MODELS = Set.of(
+            "io.holdfast.consensus",
+            "io.holdfast.consensus.component",
+            "io.holdfast.consensus.memory",
+            "io.holdfast.consensus.metadata",
+            "io.holdfast.consensus.partition",
+            "io.holdfast.consensus.producer",
+            "io.holdfast.consensus.queue",
+            "io.holdfast.consensus.raft",
+            "io.holdfast.consensus.relay",
+            "io.holdfast.consensus.retained",
+            "io.holdfast.consensus.session",
+            "io.holdfast.consensus.timestamp",
+            "io.holdfast.consensus.topology",
+            "io.holdfast.consensus.transaction",
+            "io.holdfast.internal.v1",
+            "io.holdfast.node.admin",
+            "io.holdfast.node.config",
+            "io.holdfast.node.consumer",
+            "io.holdfast.node.gateway",
+            "io.holdfast.node.log",
+            "io.holdfast.node.log.follow",
+            "io.holdfast.node.message",
+            "io.holdfast.node.metadata",
+            "io.holdfast.node.peer",
+            "io.holdfast.node.placement",
+            "io.holdfast.node.queue",
+            "io.holdfast.node.queue.feed",
+            "io.holdfast.node.request",
+            "io.holdfast.node.response",
+            "io.holdfast.node.retention",
+            "io.holdfast.node.security",
+            "io.holdfast.node.server",
+            "io.holdfast.node.subject.live",
+            "io.holdfast.node.subject.router",
+            "io.holdfast.node.subject.service",
+            "io.holdfast.record",
+            "io.holdfast.storage.log",
+            "io.holdfast.subject",
+            "io.holdfast.v1");
 
     private static JavaClasses classes;
 
@@ -122,37 +184,54 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldKeepGatewaysApart() {
-        slices().matching("io.holdfast.node.gateway.(*)..")
+    void shouldKeepProtocolsApart() {
+        slices().matching("io.holdfast.[node.gateway|protocols].(*)..")
+                .should()
+                .notDependOnEachOther()
+                .check(classes);
+        slices().matching("io.holdfast.protocols.rabbitmq.(amqp|stomp)..")
                 .should()
                 .notDependOnEachOther()
                 .check(classes);
     }
 
-    /** A gateway only translates. It reaches the node through {@code GatewayContext}, whose calls check each request. */
+    /** A codec only translates. It reaches the node through {@code GatewayContext} and its model, whose calls check each request. */
     @Test
-    void shouldFenceGateways() {
-        Map<String, Set<String>> reaching = new TreeMap<>();
-        for (JavaClass type : classes) {
-            if (type.getPackageName().startsWith(GATEWAYS)) {
-                type.getDirectDependenciesFromSelf().stream()
-                        .map(dependency -> dependency.getTargetClass().getBaseComponentType())
-                        .filter(target -> !isSeenByGateways(target))
-                        .forEach(target -> reaching.computeIfAbsent(
-                                        outermost(type).substring(GATEWAYS.length()), name -> new TreeSet<>())
-                                .add(outermost(target)));
-            }
+    void shouldFenceCodecs() {
+        checkFence(CODECS, SEEN_BY_CODECS);
+    }
+
+    @Test
+    void shouldFenceModels() {
+        checkFence(MODELS, SEEN_BY_MODELS);
+    }
+
+    private static void checkFence(DescribedPredicate<JavaClass> inside, Set<String> allowed) {
+        Map<String, Set<String>> usersByEntry = new TreeMap<>();
+        for (JavaClass type : classes.that(inside)) {
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(target -> target.getName().startsWith("io.holdfast.") && !inside.test(target))
+                    .map(target ->
+                            allowed.contains(target.getPackageName()) ? target.getPackageName() : outermost(target))
+                    .forEach(entry -> usersByEntry
+                            .computeIfAbsent(entry, name -> new TreeSet<>())
+                            .add(outermost(type)));
         }
 
-        assertThat(reaching).isEmpty();
+        assertThat(Maps.filterKeys(usersByEntry, entry -> !allowed.contains(entry)))
+                .as("classes beyond the fence, with their users")
+                .isEmpty();
+        assertThat(Sets.difference(allowed, usersByEntry.keySet()))
+                .as("unused entries: remove them")
+                .isEmpty();
     }
 
     /** Nodes have all permissions, and only the core proves who a caller is. */
     @Test
     void shouldLetNoGatewayChooseItsCaller() {
         noClasses()
-                .that()
-                .resideInAPackage(GATEWAYS + "*..")
+                .that(CODECS)
                 .should()
                 .callMethod(RequestContext.class, "ofNode", int.class)
                 .orShould()
@@ -166,19 +245,11 @@ class ArchitectureTest {
     @Test
     void shouldKeepUncheckedWritesFromGateways() {
         noClasses()
-                .that()
-                .resideInAPackage(GATEWAYS + "*..")
+                .that(CODECS)
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(TopicSender.class, TransactionSender.class)
                 .check(classes);
-    }
-
-    private static boolean isSeenByGateways(JavaClass type) {
-        return !type.getName().startsWith("io.holdfast.")
-                || type.getName().startsWith(GATEWAYS)
-                || SEEN_BY_GATEWAYS.contains(type.getPackageName())
-                || SEEN_BY_GATEWAYS.contains(outermost(type));
     }
 
     private static String outermost(JavaClass type) {
@@ -233,6 +304,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
+                        "io.holdfast.protocols..",
                         "io.holdfast.node..",
                         "io.holdfast.consensus..",
                         "io.holdfast.storage..",
@@ -283,14 +355,22 @@ class ArchitectureTest {
                 .resideInAPackage("io.holdfast.consensus..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.holdfast.node..", "io.holdfast.cli..", "io.holdfast.client..")
+                .resideInAnyPackage(
+                        "io.holdfast.protocols..", "io.holdfast.node..", "io.holdfast.cli..", "io.holdfast.client..")
                 .check(classes);
         noClasses()
                 .that()
-                .resideInAPackage("io.holdfast.node..")
+                .resideInAnyPackage("io.holdfast.node..", "io.holdfast.protocols..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.holdfast.cli..", "io.holdfast.client..")
+                .check(classes);
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.holdfast.protocols..", "io.holdfast.node.gateway.kafka..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.holdfast.protocols..", "io.holdfast.node.gateway.kafka..")
                 .check(classes);
     }
 
@@ -317,14 +397,9 @@ class ArchitectureTest {
     void shouldKeepTheOrderOfPackagesInTheNode() {
         List<String> order = List.of(
                 "gateway",
-                "session",
-                "retained",
-                "broker",
-                "temporary",
-                "exchange",
-                "pubsub",
-                "router",
-                "live",
+                "subject.service",
+                "subject.router",
+                "subject.live",
                 "monitor",
                 "backup",
                 "compaction",
@@ -348,17 +423,7 @@ class ArchitectureTest {
                 "peer",
                 "tls",
                 "config");
-        for (int i = 1; i < order.size(); i++) {
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.holdfast.node." + order.get(i) + "..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(order.subList(0, i).stream()
-                            .map(name -> "io.holdfast.node." + name + "..")
-                            .toArray(String[]::new))
-                    .check(classes);
-        }
+        checkOrder("io.holdfast.node.", order);
         classes()
                 .that()
                 .resideInAPackage("io.holdfast.node.*..")
@@ -368,6 +433,33 @@ class ArchitectureTest {
                         .toArray(String[]::new))
                 .because("each package of the node has a place in the order")
                 .check(classes);
+    }
+
+    @Test
+    void shouldKeepTheOrderOfPackagesInTheModels() {
+        checkOrder(
+                "io.holdfast.",
+                List.of(
+                        "node.gateway",
+                        "protocols.mqtt.session",
+                        "protocols.mqtt.retained",
+                        "protocols.rabbitmq.channel",
+                        "protocols.rabbitmq.temporary",
+                        "protocols.rabbitmq.exchange"));
+    }
+
+    private static void checkOrder(String prefix, List<String> order) {
+        for (int i = 1; i < order.size(); i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(prefix + order.get(i) + "..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(order.subList(0, i).stream()
+                            .map(name -> prefix + name + "..")
+                            .toArray(String[]::new))
+                    .check(classes);
+        }
     }
 
     /** A PrintStream hides that a disk is full or a pipe closed. */
@@ -382,7 +474,7 @@ class ArchitectureTest {
 
     @Test
     void shouldHaveNoCyclesBetweenPackages() {
-        slices().matching("io.holdfast.(storage|consensus|node).(**)")
+        slices().matching("io.holdfast.(storage|consensus|node|protocols).(**)")
                 .should()
                 .beFreeOfCycles()
                 .check(classes);

@@ -61,10 +61,12 @@ final class NodeFoundation {
     final @Nullable HttpServer http;
 
     final NodeChannels channels;
+    final ProtocolPlugins protocols = ProtocolPlugins.onClassPath();
 
     /** @param notReady what the node waits for; empty if it is ready */
     NodeFoundation(NodeConfig config, String version, Steps steps, Supplier<String> notReady) throws IOException {
         this.config = config;
+        protocols.checkPorts(config);
         data = config.dataDirectory().toAbsolutePath();
         DurableDirectory.createPrivate(data);
         steps.started("directory lock", DirectoryLock.take(data));
@@ -99,7 +101,15 @@ final class NodeFoundation {
         InboundMemory inbound =
                 InboundMemory.of(memory, config.limits().nodeBytesInFlightMax(), Timer.of(threads.timer));
         server = steps.started(
-                "api", new ApiServer(config, threads.requests, nodeOperations.service(), tls, inbound, responses));
+                "api",
+                new ApiServer(
+                        config,
+                        threads.requests,
+                        nodeOperations.service(),
+                        protocols.grpcPackages(),
+                        tls,
+                        inbound,
+                        responses));
         gatewayPorts = new GatewayPorts(
                 config, tls == null ? null : tls.forGateways(), server.userConnections(), inbound, responses);
         http = config.httpPort() == 0

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.internal.v1.HelloRequest;
-import io.holdfast.internal.v1.HelloResponse;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.ConfigSource;
@@ -22,7 +21,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +36,7 @@ class NodeStartTest {
 
     @BeforeEach
     void configure() throws IOException {
-        List<Integer> ports = FreePorts.find(4);
+        List<Integer> ports = FreePorts.find(3);
         config = ConfigSource.loadForDevelopment(
                 System.getenv(),
                 List.of(
@@ -47,8 +45,6 @@ class NodeStartTest {
                         "listen.raft-port=" + ports.get(1),
                         "listen.node-port=" + ports.get(2),
                         "listen.http-port=0",
-                        "listen.kafka-port=" + ports.get(3),
-                        "advertise.kafka=log.invalid:19092",
                         "advertise.api=log.invalid:17400",
                         "cluster.initial-nodes=1@127.0.0.1:" + ports.get(2),
                         "shutdown.timeout=0s"));
@@ -78,17 +74,6 @@ class NodeStartTest {
                     .getRoutes(GetRoutesRequest.getDefaultInstance());
 
             assertThat(routes.getNodes(0).getAddress()).isEqualTo("log.invalid:17400");
-        }
-    }
-
-    @Test
-    void shouldTellOtherNodesTheAddressesOfItsGateways() throws Exception {
-        try (Node node = start();
-                NodeChannels channels = new NodeChannels(null, () -> "")) {
-            HelloResponse answer =
-                    channels.node(config.nodeAddress(), 120_000).hello(HelloRequest.getDefaultInstance());
-
-            assertThat(answer.getGatewayAddressesMap()).isEqualTo(Map.of("kafka", "log.invalid:19092"));
         }
     }
 

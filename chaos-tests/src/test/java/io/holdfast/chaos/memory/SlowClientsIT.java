@@ -13,13 +13,14 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Lists;
 import io.holdfast.chaos.TestCluster;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.node.ProtocolPlugin;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -82,15 +83,18 @@ class SlowClientsIT {
     }
 
     @Test
-    void shouldHaveClientsForEachGateway() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("../node/src/main/java/io/holdfast/node/gateway"))) {
-            assertThat(files.filter(Files::isDirectory)
-                            .map(folder -> folder.getFileName().toString()))
-                    .isNotEmpty()
-                    .isSubsetOf(Stream.of(ServedProtocol.values())
-                            .map(ServedProtocol::label)
-                            .toList());
+    void shouldHaveClientsForEachGateway() {
+        List<String> served = new ArrayList<>(List.of("http"));
+        for (ProtocolPlugin plugin : ServiceLoader.load(ProtocolPlugin.class)) {
+            plugin.ports().forEach(port -> served.add(port.gateway()));
+            plugin.grpcPackages().forEach(name -> served.add(name.replaceAll("^google\\.|\\.v1$", "")));
         }
+
+        assertThat(served)
+                .contains("kafka", "pubsub")
+                .isSubsetOf(Stream.of(ServedProtocol.values())
+                        .map(ServedProtocol::label)
+                        .toList());
     }
 
     @ParameterizedTest

@@ -1,12 +1,14 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.config.Setting;
 import io.holdfast.node.security.UserRates;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The gateways whose ports are set. Started and stopped by one thread. */
@@ -36,13 +38,13 @@ public final class RunningGateways implements Closeable {
     }
 
     /** Starts a gateway and opens its port, unless the port is off. */
-    public void start(Gateway.Registration registration) throws IOException {
-        String name = registration.port().gateway();
+    public void start(Setting setting, Supplier<Gateway> start) throws IOException {
+        String name = setting.gateway();
         int port = ports.config().gatewayPort(name);
         if (port > 0) {
-            Gateway gateway = registration.start().apply(context);
+            Gateway gateway = start.get();
             gateways.add(gateway);
-            open.add(ports.open(name, port, registration.port(), socket -> serve(gateway, socket)));
+            open.add(ports.open(name, port, setting, socket -> serve(gateway, socket)));
         }
     }
 

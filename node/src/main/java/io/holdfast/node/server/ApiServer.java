@@ -53,6 +53,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
 
     /**
      * @param hello answers other nodes, even while this one starts
+     * @param foreignPackages the Protobuf packages of the services that {@link #addForeign} will add
      * @param tls null if connections are not encrypted
      * @param memory for the requests of clients
      */
@@ -60,6 +61,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
             NodeConfig config,
             Executor executor,
             ApiService hello,
+            List<String> foreignPackages,
             @Nullable NodeTls tls,
             InboundMemory memory,
             ResponseBudget responses)
@@ -83,6 +85,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     List.of(
                             clientCalls.authenticated(health.getHealthService()),
                             clientCalls.authenticated(ProtoReflectionServiceV1.newInstance())),
+                    new ServiceRegistry(foreignPackages),
                     new ConnectionFilter(connections, forClients, responses),
                     memory);
             nodes = new GrpcPort(
@@ -95,6 +98,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     workers,
                     executor,
                     List.of(() -> ServerInterceptors.intercept(nodeCalls.bind(hello), cluster)),
+                    new ServiceRegistry(List.of()),
                     null,
                     null);
         } catch (IOException e) {

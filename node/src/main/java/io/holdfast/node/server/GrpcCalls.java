@@ -169,13 +169,14 @@ final class GrpcCalls {
     }
 
     /**
-     * Closes a call from outside its service, and tells the client the reason. Clients of Pub/Sub get no details: they read any ErrorInfo as
-     * the list of failed acknowledgements, and report all others as confirmed.
+     * Closes a call from outside its service, and tells the client the reason. Clients of foreign services get no details. Those of Pub/Sub
+     * would read any ErrorInfo as the list of failed acknowledgements, and report all others as confirmed.
      */
     static void refuse(ServerCall<?, ?> call, Refusal refusal) {
         StatusRuntimeException status = Errors.status(refusal);
-        boolean isPubSub = call.getMethodDescriptor().getFullMethodName().startsWith(ServiceRegistry.PUB_SUB_PREFIX);
-        close(call, isPubSub ? status.getStatus().asRuntimeException() : status);
+        String method = call.getMethodDescriptor().getFullMethodName();
+        boolean isOwn = method.startsWith("holdfast.") || method.startsWith("grpc.");
+        close(call, isOwn ? status : status.getStatus().asRuntimeException());
     }
 
     private static void close(ServerCall<?, ?> call, StatusRuntimeException status) {

@@ -32,7 +32,7 @@ final class GrpcPort implements Closeable {
     private static final int MESSAGE_OVERHEAD_BYTES = 1 << 20;
     private static final int CONNECTION_BYTES = 8 << 10;
 
-    private final ServiceRegistry services = new ServiceRegistry();
+    private final ServiceRegistry services;
     private final ConnectionMemory.Port counted;
     private final Set<String> onEventLoops = ConcurrentHashMap.newKeySet();
     private final OptionalHttp1 http1;
@@ -56,9 +56,11 @@ final class GrpcPort implements Closeable {
             EventLoopGroup workers,
             Executor executor,
             List<BindableService> always,
+            ServiceRegistry services,
             @Nullable ConnectionFilter filter,
             @Nullable InboundMemory memory)
             throws IOException {
+        this.services = services;
         counted = (memory == null ? ConnectionMemory.unlimited() : memory.connections())
                 .port(port, config.limits().connectionsMax(), CONNECTION_BYTES, tls != null);
         int requestBytesMax =

@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
  * answer UNIMPLEMENTED, which clients do not retry.
  */
 final class ServiceRegistry extends HandlerRegistry {
-    static final String PUB_SUB_PREFIX = "google.pubsub.v1.";
-
-    private static final List<String> SERVED = List.of("holdfast.", PUB_SUB_PREFIX);
-
+    private final List<String> foreignPackages;
     private final Map<String, ServerServiceDefinition> services = new ConcurrentHashMap<>();
 
     private volatile boolean isStarted;
+
+    ServiceRegistry(List<String> foreignPackages) {
+        this.foreignPackages = foreignPackages;
+    }
 
     void add(ServerServiceDefinition service) {
         services.put(service.getServiceDescriptor().getName(), service);
@@ -47,7 +48,12 @@ final class ServiceRegistry extends HandlerRegistry {
         if (service != null) {
             return service.getMethod(method);
         }
-        return !isStarted && SERVED.stream().anyMatch(method::startsWith) ? starting(method) : null;
+        return !isStarted && isExpected(method) ? starting(method) : null;
+    }
+
+    private boolean isExpected(String method) {
+        return method.startsWith("holdfast.")
+                || foreignPackages.stream().anyMatch(name -> method.startsWith(name + "."));
     }
 
     private static ServerMethodDefinition<byte[], byte[]> starting(String method) {

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 public final class EmbeddedGateways {
     public final UserConnections users = new UserConnections();
     public final TestInbound inbound = TestInbound.ample();
+    public final NodeContext node;
     public final GatewayContext context;
 
     private final EmbeddedChannel clock = new EmbeddedChannel();
@@ -45,33 +46,31 @@ public final class EmbeddedGateways {
         access = new AccessControl(state, isSecured, new AuditLog(null));
         guard = new AccessGuard(access, state, Runnable::run, timer);
         logins = new Logins(state, access, new UserAuthenticator(state, null, null, System::currentTimeMillis), null);
-        context = context(state, new GatewayOperations(guard), timer);
+        node = node(state, timer);
+        context = new GatewayContext(node, new GatewayOperations(guard), null);
     }
 
     /** A context that checks no users, and has only these operations. */
     public static GatewayContext context(
             ClusterState state, GatewayOperations operations, ScheduledExecutorService threads) {
+        return new GatewayContext(node(state, threads), operations, null);
+    }
+
+    private static NodeContext node(ClusterState state, ScheduledExecutorService threads) {
         AccessControl access = new AccessControl(state, false, new AuditLog(null));
-        return new GatewayContext(
-                new NodeContext(
-                        null,
-                        state,
-                        null,
-                        access,
-                        null,
-                        null,
-                        null,
-                        null,
-                        threads,
-                        threads,
-                        TestMemory.ofDefaultNode(),
-                        TestResponses.ample()),
-                operations,
+        return new NodeContext(
+                null,
+                state,
+                null,
+                access,
                 null,
                 null,
                 null,
                 null,
-                null);
+                threads,
+                threads,
+                TestMemory.ofDefaultNode(),
+                TestResponses.ample());
     }
 
     /**
@@ -96,7 +95,7 @@ public final class EmbeddedGateways {
                 TestMemory.ofDefaultNode(),
                 TestResponses.ample());
         router = LiveRouter.of(node, new LiveBus(config.live(), TestMemory.ofDefaultNode(), registry), guard.rates());
-        return new GatewayContext(node, new GatewayOperations(guard), null, router, null, null, null);
+        return new GatewayContext(node, new GatewayOperations(guard), router);
     }
 
     /** For the node's timer. Each channel has a clock of its own. */

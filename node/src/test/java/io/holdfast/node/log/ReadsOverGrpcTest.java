@@ -82,6 +82,7 @@ class ReadsOverGrpcTest {
                 config,
                 threads,
                 ApiService.of(new ServiceDescriptor("none")).build(),
+                List.of(),
                 null,
                 TestInbound.ample().memory,
                 budget);

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
-import com.google.pubsub.v1.AcknowledgeRequest;
-import com.google.pubsub.v1.SubscriberGrpc;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -17,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.NodeServiceGrpc;
@@ -65,6 +65,7 @@ class ApiServerTest {
                 config,
                 Runnable::run,
                 empty(NodeServiceGrpc.getServiceDescriptor()),
+                List.of("google.pubsub.v1"),
                 null,
                 TestInbound.ample().memory,
                 TestResponses.ample());
@@ -174,9 +175,15 @@ class ApiServerTest {
 
     @Test
     void shouldRefusePubSubWithoutDetailsWhileStarting() {
-        assertThatThrownBy(() -> SubscriberGrpc.newBlockingStub(channel(config.apiPort()))
-                        .withDeadlineAfter(30, TimeUnit.SECONDS)
-                        .acknowledge(AcknowledgeRequest.getDefaultInstance()))
+        var acknowledge = NodeServiceGrpc.getHelloMethod().toBuilder()
+                .setFullMethodName("google.pubsub.v1.Subscriber/Acknowledge")
+                .build();
+
+        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(
+                        channel(config.apiPort()),
+                        acknowledge,
+                        CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS),
+                        HelloRequest.getDefaultInstance()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
                     assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
                     assertThat(StatusProto.fromThrowable(refused).getDetailsList())

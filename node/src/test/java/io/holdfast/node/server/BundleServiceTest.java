@@ -74,7 +74,13 @@ class BundleServiceTest {
                 .getMethods()
                 .forEach(method -> hello.unary(method, (context, request) -> new CompletableFuture<>()));
         server = new ApiServer(
-                config, Runnable::run, hello.build(), null, TestInbound.ample().memory, TestResponses.ample());
+                config,
+                Runnable::run,
+                hello.build(),
+                List.of(),
+                null,
+                TestInbound.ample().memory,
+                TestResponses.ample());
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     Arrived one = new Arrived(context, request.getPartition().getTopic(), new CompletableFuture<>());

@@ -39,7 +39,7 @@ public final class GatewayGroups {
     private final Catalog catalog;
     private final ConsumerGroupServices services;
 
-    public GatewayGroups(AccessControl control, Catalog catalog, ConsumerGroupServices services) {
+    GatewayGroups(AccessControl control, Catalog catalog, ConsumerGroupServices services) {
         this.control = control;
         this.catalog = catalog;
         this.services = services;

@@ -31,7 +31,7 @@ public final class GatewayOffsets {
     private final AccessControl access;
     private final ConsumerGroupServices services;
 
-    public GatewayOffsets(NodeContext node, ConsumerGroupServices services) {
+    GatewayOffsets(NodeContext node, ConsumerGroupServices services) {
         this.state = node.state();
         this.access = node.access();
         this.services = services;

@@ -49,7 +49,7 @@ public final class GatewayQueues {
     /** A queue group that a caller may see. */
     public record Queue(String topic, String name, QueueConfig config) {}
 
-    public GatewayQueues(NodeContext node, GatewayOperations operations) {
+    GatewayQueues(NodeContext node, GatewayOperations operations) {
         this.node = node;
         this.state = node.state();
         this.access = node.access();

@@ -19,7 +19,7 @@ public final class GatewaySettings {
 
     private final NodeContext node;
 
-    public GatewaySettings(NodeContext node) {
+    GatewaySettings(NodeContext node) {
         this.node = node;
     }
 

@@ -34,7 +34,7 @@ public final class GatewayUsers {
     /** @param passwords the iterations of the user's password for each mechanism of SCRAM; empty if it has none */
     public record UserView(String name, UserLimits limits, Map<String, Integer> passwords) {}
 
-    public GatewayUsers(NodeContext node) {
+    GatewayUsers(NodeContext node) {
         this.state = node.state();
         this.access = node.access();
         this.changes = new UserChanges(node);

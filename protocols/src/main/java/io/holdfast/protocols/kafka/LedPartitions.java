@@ -44,7 +44,7 @@ public final class LedPartitions {
     /** Runs one step of a search at a time, so that searches cannot take all threads for requests. */
     private final Executor searches;
 
-    public LedPartitions(NodeContext node, GatewayOperations operations) {
+    LedPartitions(NodeContext node, GatewayOperations operations) {
         this.state = node.state();
         this.access = node.access();
         this.operations = operations;

@@ -7,7 +7,7 @@ import io.holdfast.consensus.memory.StateMemory;
 public final class MemberMemory {
     private final StateMemory state;
 
-    public MemberMemory(StateMemory state) {
+    MemberMemory(StateMemory state) {
         this.state = state;
     }
 

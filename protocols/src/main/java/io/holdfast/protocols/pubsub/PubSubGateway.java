@@ -13,6 +13,7 @@ import io.holdfast.protocols.pubsub.admin.SubscriptionCalls;
 import io.holdfast.protocols.pubsub.admin.TopicCalls;
 import io.holdfast.protocols.pubsub.delivery.PublishCalls;
 import io.holdfast.protocols.pubsub.delivery.PullCalls;
+import io.holdfast.protocols.pubsub.project.GatewayProjects;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
 import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import java.util.HashSet;
@@ -25,10 +26,10 @@ public final class PubSubGateway {
 
     private PubSubGateway() {}
 
-    public static List<ApiService> services(GatewayContext gateway) {
+    public static List<ApiService> services(GatewayContext gateway, GatewayProjects projects) {
         ApiService.Builder publisher = ApiService.of(PublisherGrpc.getServiceDescriptor());
         ApiService.Builder subscriber = ApiService.of(SubscriberGrpc.getServiceDescriptor());
-        ResourceLookup resources = new ResourceLookup(gateway);
+        ResourceLookup resources = new ResourceLookup(gateway, projects);
         SnapshotCalls snapshots = new SnapshotCalls(gateway, resources);
         snapshots.addTo(publisher, subscriber);
         new SeekCalls(gateway, resources, snapshots).addTo(subscriber);

@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka;
 
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.PendingResponse;
 import io.holdfast.node.gateway.kafka.access.KafkaAcls;
@@ -33,6 +32,7 @@ import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.OpenProducerRequest;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +101,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds who answers a request, and answers the simplest itself. Any thread. */
 final class KafkaCalls {
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final GatewayOperations operations;
     private final KafkaTopics topics;
     private final KafkaMetadata metadata;
@@ -125,7 +125,7 @@ final class KafkaCalls {
     private final KafkaTransactionViews transactionViews;
     private final KafkaProducerStates producers;
 
-    KafkaCalls(GatewayContext gateway) {
+    KafkaCalls(KafkaContext gateway) {
         KafkaPermissions permissions = new KafkaPermissions(gateway.catalog());
         this.gateway = gateway;
         this.operations = gateway.operations();

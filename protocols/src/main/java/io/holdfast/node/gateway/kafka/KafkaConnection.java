@@ -3,13 +3,13 @@ package io.holdfast.node.gateway.kafka;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.ClientRequest;
 import io.holdfast.node.gateway.GatewayConnection;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.log.KafkaProduce;
 import io.holdfast.node.gateway.kafka.share.KafkaShares;
 import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.EnumSet;
@@ -43,7 +43,7 @@ final class KafkaConnection implements GatewayConnection.Protocol {
 
     private volatile String software = "";
 
-    KafkaConnection(GatewayConnection connection, GatewayContext gateway, KafkaCalls calls) {
+    KafkaConnection(GatewayConnection connection, KafkaContext gateway, KafkaCalls calls) {
         this.connection = connection;
         this.catalog = gateway.catalog();
         this.calls = calls;

@@ -1,15 +1,15 @@
 package io.holdfast.node.gateway.kafka;
 
 import io.holdfast.node.gateway.GatewayConnection;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.RequestGateway;
+import io.holdfast.protocols.kafka.KafkaContext;
 
 /** Serves clients that speak Kafka's protocol. */
 public final class KafkaGateway implements RequestGateway {
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final KafkaCalls calls;
 
-    public KafkaGateway(GatewayContext gateway) {
+    public KafkaGateway(KafkaContext gateway) {
         this.gateway = gateway;
         this.calls = new KafkaCalls(gateway);
     }

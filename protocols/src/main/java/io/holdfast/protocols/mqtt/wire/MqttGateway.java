@@ -24,13 +24,10 @@ public final class MqttGateway implements CommandGateway {
      */
     record Shared(ClientSessions sessions, int packetBytesMax, GatewayMetrics metrics, SysValues sys) {}
 
-    public MqttGateway(GatewayContext gateway) {
+    public MqttGateway(GatewayContext gateway, ClientSessions sessions) {
         GatewayMetrics metrics = gateway.newMetrics(Setting.LISTEN_MQTT_PORT.gateway());
         shared = new Shared(
-                gateway.sessions(),
-                gateway.subjects().messageBytesMax(),
-                metrics,
-                new SysValues(gateway::version, metrics));
+                sessions, gateway.subjects().messageBytesMax(), metrics, new SysValues(gateway::version, metrics));
         connections = new OpenConnections<>(shared.metrics().connections());
     }
 

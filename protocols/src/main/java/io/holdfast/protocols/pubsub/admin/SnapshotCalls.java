@@ -46,7 +46,7 @@ public final class SnapshotCalls {
 
     public SnapshotCalls(GatewayContext gateway, ResourceLookup resources) {
         this.operations = gateway.operations();
-        this.projects = gateway.projects();
+        this.projects = resources.projects();
         this.resources = resources;
     }
 

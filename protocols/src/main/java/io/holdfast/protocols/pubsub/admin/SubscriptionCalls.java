@@ -49,7 +49,7 @@ public final class SubscriptionCalls {
 
     public SubscriptionCalls(GatewayContext gateway, ResourceLookup resources) {
         this.operations = gateway.operations();
-        this.projects = gateway.projects();
+        this.projects = resources.projects();
         this.resources = resources;
     }
 

@@ -35,7 +35,7 @@ public final class TopicCalls {
 
     public TopicCalls(GatewayContext gateway, ResourceLookup resources) {
         this.operations = gateway.operations();
-        this.projects = gateway.projects();
+        this.projects = resources.projects();
         this.resources = resources;
     }
 

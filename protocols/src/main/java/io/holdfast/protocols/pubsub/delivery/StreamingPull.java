@@ -218,7 +218,7 @@ final class StreamingPull implements RequestStream<StreamingPullRequest> {
         /** An idle Receive call sends empty responses, so a change of the subscription is noticed without messages too. */
         @Override
         public void receive(ReceiveResponse response) {
-            ProjectSubscription now = gateway.projects().again(subscription);
+            ProjectSubscription now = resources.projects().again(subscription);
             if (now == null) {
                 fail(PubSubErrors.notFound(ResourceName.of(subscription.entry())));
                 return;

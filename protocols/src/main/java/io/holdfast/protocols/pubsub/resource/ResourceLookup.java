@@ -22,10 +22,14 @@ public final class ResourceLookup {
     private final Catalog catalog;
     private final Executor executor;
 
-    public ResourceLookup(GatewayContext gateway) {
-        this.projects = gateway.projects();
+    public ResourceLookup(GatewayContext gateway, GatewayProjects projects) {
+        this.projects = projects;
         this.catalog = gateway.catalog();
         this.executor = gateway.executor();
+    }
+
+    public GatewayProjects projects() {
+        return projects;
     }
 
     /** @param name as the client has sent it */

@@ -26,12 +26,12 @@ public final class AmqpGateway implements CommandGateway {
             ContentMemory memory,
             GatewayMetrics metrics) {}
 
-    public AmqpGateway(GatewayContext gateway) {
+    public AmqpGateway(GatewayContext gateway, BrokerSession.Opener broker, ContentMemory memory) {
         this(new Shared(
-                gateway.broker(),
+                broker,
                 gateway.catalog().clusterId(),
                 gateway.config().limits().bodyBytesMax(),
-                gateway.contentMemory(),
+                memory,
                 gateway.newMetrics(Setting.LISTEN_AMQP_PORT.gateway())));
     }
 

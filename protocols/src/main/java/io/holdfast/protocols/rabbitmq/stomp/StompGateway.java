@@ -26,11 +26,11 @@ public final class StompGateway implements CommandGateway {
      */
     record Shared(BrokerSession.Opener broker, int bodyBytesMax, ContentMemory memory, GatewayMetrics metrics) {}
 
-    public StompGateway(GatewayContext gateway) {
+    public StompGateway(GatewayContext gateway, BrokerSession.Opener broker, ContentMemory memory) {
         this(new Shared(
-                gateway.broker(),
+                broker,
                 gateway.config().limits().bodyBytesMax(),
-                gateway.contentMemory(),
+                memory,
                 gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway())));
     }
 

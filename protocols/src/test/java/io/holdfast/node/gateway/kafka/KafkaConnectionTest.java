@@ -8,6 +8,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -37,7 +38,7 @@ class KafkaConnectionTest {
     private EmbeddedGateways connect(boolean isSecured) {
         EmbeddedGateways node = new EmbeddedGateways(isSecured);
         node.connect(channel, opened -> {
-            connection = new KafkaConnection(opened, node.context, null);
+            connection = new KafkaConnection(opened, new KafkaContext(node.context, node.node, null, null), null);
             return connection;
         });
         return node;

@@ -26,7 +26,7 @@ class MqttConnectionTest {
     @ValueSource(strings = {"", "10", "102000044d5154540502000000000a61"})
     void shouldCloseAConnectionWhoseConnectDoesNotArriveInTime(String start) {
         channel.freezeTime();
-        node.connectCommands(channel, new MqttGateway(node.withRouter()));
+        node.connectCommands(channel, new MqttGateway(node.withRouter(), null));
         pass(MqttConnection.CONNECT_TIME_MAX.minusSeconds(1));
         channel.writeInbound(Unpooled.wrappedBuffer(HexFormat.of().parseHex(start)));
         pass(Duration.ZERO);

@@ -1,12 +1,12 @@
 package io.holdfast.node.gateway.kafka.access;
 
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions.Acl;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayUsers;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.GrantPermissionsRequest;
 import io.holdfast.v1.ListPermissionsRequest;
 import io.holdfast.v1.Permission;
@@ -49,7 +49,7 @@ public final class KafkaAcls {
     private final GatewayUsers users;
     private final GatewayOperations operations;
 
-    public KafkaAcls(GatewayContext gateway) {
+    public KafkaAcls(KafkaContext gateway) {
         this.users = gateway.users();
         this.operations = gateway.operations();
     }

@@ -1,13 +1,13 @@
 package io.holdfast.node.gateway.kafka.access;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayUsers;
 import io.holdfast.protocols.kafka.GatewayUsers.UserView;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.SaltedPassword;
 import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.UpdateUserRequest;
@@ -41,7 +41,7 @@ public final class KafkaPasswords {
     private final GatewayOperations operations;
     private final GatewayUsers users;
 
-    public KafkaPasswords(GatewayContext gateway) {
+    public KafkaPasswords(KafkaContext gateway) {
         this.operations = gateway.operations();
         this.users = gateway.users();
     }

@@ -1,13 +1,13 @@
 package io.holdfast.node.gateway.kafka.access;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayUsers;
 import io.holdfast.protocols.kafka.GatewayUsers.UserView;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.UpdateUserRequest;
@@ -43,7 +43,7 @@ public final class KafkaQuotas {
     private final GatewayUsers users;
     private final GatewayOperations operations;
 
-    public KafkaQuotas(GatewayContext gateway) {
+    public KafkaQuotas(KafkaContext gateway) {
         this.users = gateway.users();
         this.operations = gateway.operations();
     }

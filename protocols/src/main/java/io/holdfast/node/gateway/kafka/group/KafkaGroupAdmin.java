@@ -1,7 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.share.KafkaShareGroups;
@@ -11,6 +10,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayOffsets;
 import io.holdfast.protocols.kafka.GatewayQueues.Queue;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.DeleteConsumerGroupRequest;
@@ -51,7 +51,7 @@ public final class KafkaGroupAdmin {
     private final GatewayGroups groups;
     private final GatewayOffsets offsets;
 
-    public KafkaGroupAdmin(GatewayContext gateway, KafkaGroups members, KafkaShareGroups shares) {
+    public KafkaGroupAdmin(KafkaContext gateway, KafkaGroups members, KafkaShareGroups shares) {
         this.operations = gateway.operations();
         this.members = members;
         this.shares = shares;

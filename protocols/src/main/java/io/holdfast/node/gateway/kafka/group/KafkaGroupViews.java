@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -10,6 +9,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
@@ -53,7 +53,7 @@ public final class KafkaGroupViews {
     private final KafkaTopicIds ids;
 
     public KafkaGroupViews(
-            GatewayContext gateway, KafkaGroups classic, KafkaMembers members, KafkaPermissions permissions) {
+            KafkaContext gateway, KafkaGroups classic, KafkaMembers members, KafkaPermissions permissions) {
 
         this.classic = classic;
         this.members = members;

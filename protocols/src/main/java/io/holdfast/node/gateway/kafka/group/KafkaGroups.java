@@ -2,7 +2,6 @@ package io.holdfast.node.gateway.kafka.group;
 
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -12,6 +11,7 @@ import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayGroups.Interest;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.MemberMemory;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
@@ -62,7 +62,7 @@ public final class KafkaGroups implements AutoCloseable {
     private final EmptyGroups emptied = new EmptyGroups();
     private final RepeatedTask ticks;
 
-    public KafkaGroups(GatewayContext gateway) {
+    public KafkaGroups(KafkaContext gateway) {
         this.coordinated = gateway.groups();
         this.memory = gateway.memberMemory();
         coordinated.setOutsideMembers(group -> view(group) != null, this::interests);

@@ -4,7 +4,6 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
@@ -12,6 +11,7 @@ import io.holdfast.node.gateway.kafka.wire.NamePattern;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.AssignedPartition;
 import io.holdfast.v1.ConsumerGroupConfig;
@@ -94,7 +94,7 @@ public final class KafkaMembers {
         }
     }
 
-    public KafkaMembers(GatewayContext gateway) {
+    public KafkaMembers(KafkaContext gateway) {
         this.groups = gateway.groups();
         this.ids = new KafkaTopicIds(gateway.catalog());
     }

@@ -2,7 +2,6 @@ package io.holdfast.node.gateway.kafka.group;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.Catalog;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
@@ -10,6 +9,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayOffsets;
 import io.holdfast.protocols.kafka.GroupOffset;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ public final class KafkaOffsets {
     private final KafkaMembers members;
     private final OrderedRounds<Map<PartitionRef, Short>> commits;
 
-    public KafkaOffsets(GatewayContext gateway, KafkaGroups groups, KafkaMembers members) {
+    public KafkaOffsets(KafkaContext gateway, KafkaGroups groups, KafkaMembers members) {
         this.catalog = gateway.catalog();
         this.offsets = gateway.offsets();
         this.coordinated = gateway.groups();

@@ -1,10 +1,10 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GroupOffset;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.TransactionRef;
@@ -22,12 +22,12 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 
 /** The offsets that a producer sends to its transaction. A member that has lost a partition gets a code after which the producer aborts. Any thread. */
 public final class KafkaStagedOffsets {
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final KafkaOffsets commits;
     private final KafkaGroups groups;
     private final KafkaMembers members;
 
-    public KafkaStagedOffsets(GatewayContext gateway, KafkaOffsets commits, KafkaGroups groups, KafkaMembers members) {
+    public KafkaStagedOffsets(KafkaContext gateway, KafkaOffsets commits, KafkaGroups groups, KafkaMembers members) {
         this.gateway = gateway;
         this.commits = commits;
         this.groups = groups;

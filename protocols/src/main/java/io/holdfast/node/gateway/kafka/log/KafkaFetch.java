@@ -1,10 +1,10 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.LedTopic;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -27,10 +27,10 @@ public final class KafkaFetch {
     /** A client that asks for no wait would otherwise ask again at once, and never be among the waiters. */
     private static final int MEMORY_WAIT_MS_MIN = 100;
 
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final KafkaTopicIds ids;
 
-    public KafkaFetch(GatewayContext gateway) {
+    public KafkaFetch(KafkaContext gateway) {
         this.gateway = gateway;
         this.ids = new KafkaTopicIds(gateway.catalog());
     }

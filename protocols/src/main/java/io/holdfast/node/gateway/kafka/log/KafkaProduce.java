@@ -3,12 +3,12 @@ package io.holdfast.node.gateway.kafka.log;
 import com.google.common.base.Suppliers;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.log.BatchWriter;
 import io.holdfast.node.log.BatchWriter.Outcome;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.Sequence;
@@ -42,7 +42,7 @@ public final class KafkaProduce {
     private final BatchWriter writer;
     private final PipelinedBatches pipelined;
 
-    public KafkaProduce(GatewayContext gateway) {
+    public KafkaProduce(KafkaContext gateway) {
         this.writer = gateway.batches();
         this.pipelined = new PipelinedBatches(() -> gateway.catalog().supports(FeatureLevel.SECOND));
     }

@@ -3,7 +3,6 @@ package io.holdfast.node.gateway.kafka.share;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
@@ -12,6 +11,7 @@ import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayQueues.Queue;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.ResourceType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class KafkaShareGroups {
 
     private static final int CLIENT_CHARACTERS_MAX = 1_000;
 
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final KafkaTopicIds ids;
     private final KafkaPermissions permissions;
     private final Cache<Name, Said> members = CacheBuilder.newBuilder()
@@ -77,7 +77,7 @@ public final class KafkaShareGroups {
             Map<Long, Integer> partitions,
             int epoch) {}
 
-    public KafkaShareGroups(GatewayContext gateway, KafkaPermissions permissions) {
+    public KafkaShareGroups(KafkaContext gateway, KafkaPermissions permissions) {
         this.gateway = gateway;
         this.ids = new KafkaTopicIds(gateway.catalog());
         this.permissions = permissions;

@@ -3,13 +3,13 @@ package io.holdfast.node.gateway.kafka.share;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayQueues.Queue;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordBatch;
@@ -61,7 +61,7 @@ final class KafkaShareSession {
     private static final byte REJECT = 3;
     private static final byte RENEW = 4;
 
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final String group;
     private final String member;
     private final Map<PartitionRef, NavigableMap<Long, ByteString>> leases = new HashMap<>();
@@ -81,7 +81,7 @@ final class KafkaShareSession {
      */
     record Leased(MemoryRecords records, List<Delivery> deliveries) {}
 
-    KafkaShareSession(GatewayContext gateway, String group, String member) {
+    KafkaShareSession(KafkaContext gateway, String group, String member) {
         this.gateway = gateway;
         this.group = group;
         this.member = member;

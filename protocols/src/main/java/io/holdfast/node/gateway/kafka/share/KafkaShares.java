@@ -1,13 +1,13 @@
 package io.holdfast.node.gateway.kafka.share;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.share.KafkaShareSession.Acknowledgement;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.Delivery;
 import java.util.ArrayList;
@@ -37,11 +37,11 @@ public final class KafkaShares {
      */
     private static final int NO_LEADER = -1;
 
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final KafkaTopicIds ids;
     private @Nullable KafkaShareSession session;
 
-    public KafkaShares(GatewayContext gateway) {
+    public KafkaShares(KafkaContext gateway) {
         this.gateway = gateway;
         this.ids = new KafkaTopicIds(gateway.catalog());
     }

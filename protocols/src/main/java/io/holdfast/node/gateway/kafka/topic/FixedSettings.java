@@ -2,7 +2,7 @@ package io.holdfast.node.gateway.kafka.topic;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.NodeConfig;
-import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.TopicConfig;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +21,7 @@ final class FixedSettings {
 
     private FixedSettings() {}
 
-    static Map<String, String> ofNode(GatewayContext gateway) {
+    static Map<String, String> ofNode(KafkaContext gateway) {
         NodeConfig config = gateway.config();
         int replicas = gateway.settings().defaultReplicas();
         int messageBytesMax = gateway.settings().messageBytesMax(TopicConfig.getDefaultInstance());

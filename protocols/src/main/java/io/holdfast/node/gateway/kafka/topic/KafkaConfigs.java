@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
@@ -12,6 +11,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewaySettings;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.DescribeClusterRequest;
 import io.holdfast.v1.ErrorReason;
@@ -69,10 +69,10 @@ public final class KafkaConfigs {
                     .toList())
             .build();
 
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final GatewayOperations operations;
 
-    public KafkaConfigs(GatewayContext gateway) {
+    public KafkaConfigs(KafkaContext gateway) {
         this.gateway = gateway;
         this.operations = gateway.operations();
     }

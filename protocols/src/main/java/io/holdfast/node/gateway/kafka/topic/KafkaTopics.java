@@ -3,13 +3,13 @@ package io.holdfast.node.gateway.kafka.topic;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.CreateTopicResponse;
 import io.holdfast.v1.DeleteTopicRequest;
@@ -54,11 +54,11 @@ public final class KafkaTopics {
     private static final short TOPICS_HAVE_IDS = 6;
     private static final long ALL_RECORDS = -1;
 
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
     private final GatewayOperations operations;
     private final KafkaTopicIds ids;
 
-    public KafkaTopics(GatewayContext gateway) {
+    public KafkaTopics(KafkaContext gateway) {
         this.gateway = gateway;
         this.operations = gateway.operations();
         this.ids = new KafkaTopicIds(gateway.catalog());

@@ -1,9 +1,9 @@
 package io.holdfast.node.gateway.kafka.transaction;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.ProducerView;
 import io.holdfast.v1.ExpireTransactionRequest;
 import io.holdfast.v1.TopicPartition;
@@ -31,9 +31,9 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
  * after the other. Any thread.
  */
 public final class KafkaProducerStates {
-    private final GatewayContext gateway;
+    private final KafkaContext gateway;
 
-    public KafkaProducerStates(GatewayContext gateway) {
+    public KafkaProducerStates(KafkaContext gateway) {
         this.gateway = gateway;
     }
 

@@ -21,6 +21,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.response.TestResponses;
+import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
@@ -65,7 +66,7 @@ class KafkaShareSessionTest {
                         .build());
     }
 
-    private GatewayContext gateway() {
+    private KafkaContext gateway() {
         NodeContext node = new NodeContext(
                 null,
                 state,
@@ -79,7 +80,7 @@ class KafkaShareSessionTest {
                 null,
                 TestMemory.ofDefaultNode(),
                 TestResponses.ample());
-        return new GatewayContext(node, operations, null, null, null, null, null);
+        return new KafkaContext(new GatewayContext(node, operations, null), node, null, null);
     }
 
     private long createTopic(int node) throws IOException {
@@ -98,7 +99,7 @@ class KafkaShareSessionTest {
     @Test
     void shouldNameNoLeaderInAnswers() throws IOException {
         addOperations();
-        GatewayContext gateway = gateway();
+        KafkaContext gateway = gateway();
         Uuid topic = new KafkaTopicIds(gateway.catalog()).of(createTopic(2));
         KafkaShares shares = new KafkaShares(gateway);
         ShareFetchRequestData fetch =

@@ -1,0 +1,117 @@
+package io.holdfast.node;
+
+import com.google.common.base.Preconditions;
+import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.ConsumerConnections;
+import io.holdfast.node.gateway.Gateway;
+import io.holdfast.node.gateway.Logins;
+import io.holdfast.node.gateway.RunningGateways;
+import io.holdfast.node.queue.feed.LoggedQueues;
+import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.GrpcDialect;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.retention.AwaitedRecords;
+import io.holdfast.node.retention.Retention;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the parts, gateways and services of each {@link ProtocolPlugin}, and then opens them to clients. On the thread that starts the node. */
+public final class ProtocolHost {
+    private final CoreServices core;
+    private final NodeFoundation base;
+    private final Steps steps;
+    private final Map<Setting, Supplier<Gateway>> gateways = new LinkedHashMap<>();
+    private List<ApiService> googleServices = List.of();
+    private GrpcDialect googleDialect = GrpcDialect.OWN;
+    private @Nullable LoggedQueues loggedQueues;
+    private boolean hasRetention;
+
+    ProtocolHost(CoreServices core, NodeFoundation base, Steps steps) {
+        this.core = core;
+        this.base = base;
+        this.steps = steps;
+    }
+
+    public CoreServices core() {
+        return core;
+    }
+
+    /** The node closes this part when it stops, before all parts that have started earlier. */
+    public <T extends AutoCloseable> T started(String name, T part) {
+        return steps.started(name, part);
+    }
+
+    /** @param start is called when all protocols have started, unless the port is 0 */
+    public void addGateway(Setting port, Supplier<Gateway> start) {
+        gateways.put(port, start);
+    }
+
+    /** Serves them on the gRPC port, and as REST below {@code /v1/projects}. */
+    public void setGoogleServices(List<ApiService> services, GrpcDialect dialect) {
+        googleServices = services;
+        googleDialect = dialect;
+    }
+
+    /** For the protocol that declares queues. It must start before others that use {@link #loggedQueues}. */
+    public LoggedQueues startLoggedQueues(Function<GroupRow, CompletableFuture<?>> deleteQueue) {
+        Preconditions.checkState(loggedQueues == null, "the logged queues have already started");
+        loggedQueues = started(
+                "logged queues",
+                new LoggedQueues(core.node(), core.queueGroups().local(), deleteQueue));
+        return loggedQueues;
+    }
+
+    public LoggedQueues loggedQueues() {
+        return Objects.requireNonNull(loggedQueues, "the logged queues have not started");
+    }
+
+    /** For the protocol whose clients wait for records. Without one, the node starts retention itself. */
+    public void startRetention(AwaitedRecords awaited) {
+        Preconditions.checkState(!hasRetention, "retention has already started");
+        hasRetention = true;
+        NodeContext node = core.node();
+        started(
+                "retention",
+                new Retention(
+                        node.state(),
+                        core.consumerGroups().progress(),
+                        awaited,
+                        base.disk::isNearlyFull,
+                        node.executor(),
+                        node.timer()));
+    }
+
+    /** Starts all protocols, and then serves their clients and those of HTTP. */
+    RunningGateways start(Logins logins) throws IOException {
+        base.protocols.all().forEach(protocol -> protocol.start(this));
+        if (!hasRetention) {
+            startRetention((topic, replica, dueOffset, byAge, bySize) -> dueOffset);
+        }
+        RunningGateways running = started(
+                "gateways",
+                new RunningGateways(
+                        core.gateway(),
+                        base.memory.share(MemoryUse.SOCKETS),
+                        new ConsumerConnections(base.memory.share(MemoryUse.UNSETTLED)),
+                        logins,
+                        core.rates(),
+                        base.gatewayPorts));
+        for (Map.Entry<Setting, Supplier<Gateway>> gateway : gateways.entrySet()) {
+            running.start(gateway.getKey(), gateway.getValue());
+        }
+        googleServices.forEach(service -> base.server.addForeign(service, googleDialect));
+        if (base.http != null) {
+            base.http.serve(core.gateway(), logins, running.webSockets(), googleServices, googleDialect);
+        }
+        return running;
+    }
+}

@@ -1,0 +1,83 @@
+package io.holdfast.protocols;
+
+import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.node.CoreServices;
+import io.holdfast.node.ProtocolHost;
+import io.holdfast.node.ProtocolPlugin;
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.ContentMemory;
+import io.holdfast.node.message.DeadLetterRoute;
+import io.holdfast.node.queue.feed.LoggedQueues;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.protocols.rabbitmq.amqp.AmqpGateway;
+import io.holdfast.protocols.rabbitmq.channel.Broker;
+import io.holdfast.protocols.rabbitmq.channel.DeadLetterPublisher;
+import io.holdfast.protocols.rabbitmq.channel.NodeConsumers;
+import io.holdfast.protocols.rabbitmq.exchange.ExchangeServices;
+import io.holdfast.protocols.rabbitmq.exchange.Topology;
+import io.holdfast.protocols.rabbitmq.stomp.StompGateway;
+import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Adds AMQP and STOMP to a node, with the exchanges and declared queues of RabbitMQ. */
+public final class RabbitMqPlugin implements ProtocolPlugin {
+    private @Nullable DeadLetterPublisher deadLetters;
+    private @Nullable Broker broker;
+
+    @Override
+    public List<Setting> ports() {
+        return List.of(Setting.LISTEN_AMQP_PORT, Setting.LISTEN_STOMP_PORT);
+    }
+
+    @Override
+    public DeadLetterRoute deadLetterRoute(NodeContext node) {
+        deadLetters = new DeadLetterPublisher(node);
+        return deadLetters;
+    }
+
+    @Override
+    public void start(ProtocolHost host) {
+        CoreServices core = host.core();
+        Broker started = host.started(
+                "broker",
+                new Broker(
+                        core.node(),
+                        startQueues(host),
+                        core.router(),
+                        core.bus(),
+                        core.api(),
+                        core.log().appends()));
+        broker = started;
+        ContentMemory memory = new ContentMemory(core.node().memory().share(MemoryUse.UNCOMMITTED));
+        host.addGateway(Setting.LISTEN_AMQP_PORT, () -> new AmqpGateway(core.gateway(), started, memory));
+        host.addGateway(Setting.LISTEN_STOMP_PORT, () -> new StompGateway(core.gateway(), started, memory));
+    }
+
+    private Broker.Queues startQueues(ProtocolHost host) {
+        CoreServices core = host.core();
+        NodeContext node = core.node();
+        Topology topology = host.started("topology", new Topology(node));
+        LoggedQueues logged = host.startLoggedQueues(topology::deleteQueueOf);
+        TemporaryQueues temporary = host.started(
+                "temporary queues",
+                new TemporaryQueues(
+                        node,
+                        core.channels(),
+                        core.server(),
+                        topology,
+                        core.queueGroups().temporaryLetters()));
+        return new Broker.Queues(
+                topology,
+                host.started("exchanges", new ExchangeServices(node, topology, logged, temporary, logged::expire)),
+                temporary,
+                host.started("consumers", new NodeConsumers(node, core.rates(), logged, temporary)),
+                Objects.requireNonNull(deadLetters));
+    }
+
+    @Override
+    public void drain() {
+        Objects.requireNonNull(broker).drain();
+    }
+}
