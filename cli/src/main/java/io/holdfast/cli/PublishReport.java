@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what became of acknowledged messages. Any thread may call it. */
+/** Counts acknowledged messages by their outcome. Any thread may call it. */
 final class PublishReport {
     private long live;
     private long stored;

@@ -3,7 +3,7 @@ package io.holdfast.client;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tells damage that the cluster does not get around from damage that a repair or a new leader ends. Not thread-safe. */
+/** Distinguishes permanent damage to a log from damage that a repair or a new leader ends. Not thread-safe. */
 final class LastingDamage {
     /** A cluster with an intact replica needs some seconds. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -4,8 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Lets a thread give much work to another one, and wake it once. Only the wake-up waits: the work itself is queued at once, so it keeps its
- * order with the work of other threads. Any thread.
+ * Batches wake-ups: a thread queues many tasks for another one, and wakes it once. Only the wake-up waits: the work itself is queued at once,
+ * so it keeps its order with the work of other threads. Any thread.
  */
 public final class WakeUps {
     private static final ThreadLocal<WakeUps> OF_THREAD = ThreadLocal.withInitial(WakeUps::new);

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node, a client or an authority proves its identity with.
+ * The private key and the certificates of a node, a client or an authority.
  *
  * @param chain the certificate of the key, and then the other ones of its file
  */

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What chooses the partition of a record: its key, then its subject, then its message id. All writers must agree on it. */
+/** The value that chooses the partition of a record: its key, then its subject, then its message id. All writers must agree on it. */
 public final class PlacingKey {
     private PlacingKey() {}
 

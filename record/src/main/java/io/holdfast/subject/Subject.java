@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message is about: a list of tokens, written with dots, such as {@code orders.eu.created}. A token has any characters except dots,
+ * The address of a message: a list of tokens, written with dots, such as {@code orders.eu.created}. A token has any characters except dots,
  * spaces and control characters, and is not a wildcard. Immutable.
  */
 public final class Subject implements Comparable<Subject> {

@@ -9,8 +9,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A column of the matrix. It receives for some seconds at a random node, and is away in between. A changing consumer also unbinds its
- * destination, takes what it is owed, deletes the destination, and creates the next one. One thread at a time.
+ * A consumer of {@link MatrixWorkload}. It receives for some seconds at a random node, and is away in between. A changing consumer also
+ * unbinds its destination, takes what it is owed, deletes the destination, and creates the next one. One thread at a time.
  */
 final class MatrixConsumer implements Workload.Step {
     private static final int AWAY_MS_MAX = 1_500;

@@ -1,6 +1,9 @@
 package io.holdfast.chaos.workload;
 
-/** A place that keeps messages for a consumer. Each call has a connection of its own. A call that fails is repeated at any node. */
+/**
+ * A queue, group or session that keeps messages for a {@link MatrixConsumer}. Each call has a connection of its own. A call that fails is
+ * repeated at any node.
+ */
 interface MatrixDestination {
     void create(int node) throws Exception;
 

@@ -3,7 +3,10 @@ package io.holdfast.chaos.workload;
 import java.util.List;
 import java.util.Random;
 
-/** A row of the matrix. It connects to a random node, and sends one message at a time until it fails or changes the node. One thread. */
+/**
+ * A publisher of {@link MatrixWorkload}. It connects to a random node, and sends one message at a time until it fails or changes the node.
+ * One thread.
+ */
 final class MatrixPublisher implements Workload.Step {
     private static final int MESSAGES_PER_CONNECTION = 20;
     private static final int PAUSE_MS_MAX = 2_000;

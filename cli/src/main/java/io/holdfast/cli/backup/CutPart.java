@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What only a backup with an {@link AtomicCut} has.
+ * The part of a backup that exists only with an {@link AtomicCut}.
  *
  * @param time when the cut was complete, ISO 8601
  * @param deletedTopics they are in the backup only for the dead letters of {@code deletedGroups}

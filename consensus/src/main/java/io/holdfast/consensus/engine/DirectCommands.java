@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The commands that one turn sends, in direct memory. All followers share one copy. Loop thread. */
+/** The commands that one iteration of the loop sends, in direct memory. All followers share one copy. Loop thread. */
 final class DirectCommands {
     private final Map<Key, ByteBuf> copies = new HashMap<>();
 

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * The committed entries that the loop applies itself, because that costs less than to wake a worker. A turn has only a short time for them.
- * What does not fit, or could block, goes to the {@link ApplyQueue}. Loop thread.
+ * Applies small committed entries on the loop, which costs less than waking a worker. A turn has only a short time for them. What does not
+ * fit, or could block, goes to the {@link ApplyQueue}. Loop thread.
  */
 final class InlineApplier {
     static final long NANOS_PER_TURN = TimeUnit.MILLISECONDS.toNanos(3);

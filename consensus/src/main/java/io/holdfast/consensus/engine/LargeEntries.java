@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * What the replicas of a node share to write large entries once: their payloads go to the state machine's files, and the journal gets the
- * rest ({@link HeldEntries}).
+ * The resources with which a node's replicas write large entries once: their payloads go to the state machine's files, and the journal gets
+ * the rest ({@link HeldEntries}).
  */
 final class LargeEntries {
     /**

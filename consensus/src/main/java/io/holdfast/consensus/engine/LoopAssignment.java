@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Which loop of a node runs a group. A replica stays with the journal that has its log and its votes, so nothing else is stored. Once a
- * replica has a loop, it has the same one until the node stops. Loops count from 0. Any thread.
+ * Decides which loop of a node runs a Raft group. A replica stays with the journal that has its log and its votes, so nothing else is stored.
+ * Once a replica has a loop, it has the same one until the node stops. Loops count from 0. Any thread.
  */
 public final class LoopAssignment {
     private final int count;

@@ -7,7 +7,7 @@ import io.holdfast.v1.QueueOverflow;
 import io.holdfast.v1.QueuePriority;
 
 /**
- * What a group does with its backlog: the records that wait for a member or for their retry. Immutable.
+ * The expiry and the limits of a queue group's backlog: the records that wait for a member or for their retry. Immutable.
  *
  * @param ttlMs time to live of all records, or {@link #UNLIMITED}
  * @param expiresEagerly whether records expire without a request of a member

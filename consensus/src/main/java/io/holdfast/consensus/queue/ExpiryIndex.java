@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the next records of a group expire, in one partition. The leader reads them ahead of the group's cursor. Records that never expire
- * take no memory. In memory only; one thread at a time.
+ * The expiry times of a queue group's next records in one partition. The leader reads them ahead of the group's cursor. Records that never
+ * expire take no memory. In memory only; one thread at a time.
  */
 final class ExpiryIndex {
     /** Records that are further beyond the cursor are read when the cursor comes closer. */

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The members whose leases have expired lately. Waiting members race for a ready record, and one at the leader's node always wins. If it hangs,
- * no other would ever get its records. So the members that have done best get a head start. Any thread. Not stored.
+ * The members whose leases have expired lately. Waiting members race for a ready record, and one at the leader's node always wins. If it
+ * hangs, no other would ever get its records. So such members must wait longer than the others. Any thread. Not stored.
  */
 final class LapsedMembers {
     static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

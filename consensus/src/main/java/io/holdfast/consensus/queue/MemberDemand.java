@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * The groups of a partition in which a member has room for more records. A new record of such a group is as good as delivered, although its
- * lease takes a moment. It therefore neither expires nor overflows for {@link #GRACE_MS}. A member has room from when it waits for records
- * until it has got all that it asked for, or stops asking. In memory only; any thread.
+ * The groups of a partition in which a member has room for more records. A new record of such a group counts as delivered, although its lease
+ * takes a moment. It therefore neither expires nor overflows for {@link #GRACE_MS}. A member has room from when it waits for records until it
+ * has got all that it asked for, or stops asking. In memory only; any thread.
  */
 public final class MemberDemand {
     static final long GRACE_MS = 1000;

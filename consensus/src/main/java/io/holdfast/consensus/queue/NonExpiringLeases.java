@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Leases without an end, which a node takes for the consumers of protocols that know no leases. They need no extensions. The leader
- * releases them when their node no longer has them, or has gone. They need feature level 2. Any thread.
+ * Leases that never expire, which a node takes for consumers of AMQP, STOMP and MQTT. They need no extensions. The leader releases them when
+ * their node no longer has them, or has gone. They need feature level 2. Any thread.
  */
 public final class NonExpiringLeases {
     /** The duration to ask for: more than 1,000 years. */

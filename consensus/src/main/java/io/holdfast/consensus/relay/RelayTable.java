@@ -19,7 +19,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The offsets of the records that the relay has not finished. Replicated state. Not thread-safe, except for {@link #first}. */
+/**
+ * The offsets of the records that have not yet reached the AMQP queues bound to their subjects. Replicated state. Not thread-safe, except for
+ * {@link #first}.
+ */
 public final class RelayTable implements ReplicatedTable {
     public static final TableType<RelayTable> TYPE = new TableType<>(12, RelayTable::new);
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The records of a replica that its leader relays to the queues of their subjects, because their publishers do not. Any thread. */
+/** The records of a replica that its leader relays to the AMQP queues of their subjects, because their publishers do not. Any thread. */
 public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComponent {
     private volatile Supplier<Scope> scope = () -> Scope.NONE;
     private volatile boolean isBlocked;

@@ -8,8 +8,8 @@ import io.holdfast.internal.v1.RetainedRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that the latest changes have replaced, so that a leader can withdraw a message which its topic has refused. In memory only: replicas
- * may differ in it, so it only fills in commands, and never decides one. Any thread.
+ * The retained MQTT messages that the latest changes have replaced, so that a leader can withdraw a message which its topic has refused. In
+ * memory only: replicas may differ in it, so it only fills in commands, and never decides one. Any thread.
  */
 public final class ReplacedRows {
     private static final int BYTES_MAX = 8 << 20;

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored rows of retained messages. Subjects are written as {@link io.holdfast.subject.SubjectKeys} does. Any thread.
+ * The stored rows of retained MQTT messages. Subjects are written as {@link io.holdfast.subject.SubjectKeys} does. Any thread.
  *
  * <pre>
  * (head)                      RetainedTableRow

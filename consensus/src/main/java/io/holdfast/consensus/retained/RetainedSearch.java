@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Finds one page of retained messages. It jumps over the sorted subjects to the next one that can match. Not thread-safe. */
+/** Finds one page of retained MQTT messages. It jumps over the sorted subjects to the next one that can match. Not thread-safe. */
 public final class RetainedSearch {
     /** No entry is applied during a search, so it looks at no more rows and bytes than this. */
     static final int ROWS_MAX = 2_000;

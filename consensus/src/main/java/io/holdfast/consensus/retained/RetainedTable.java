@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retained messages. Replicated state: only the apply thread changes it. The table of any other partition stays empty. Not thread-safe.
+ * The retained MQTT messages. Replicated state: only the apply thread changes it. The table of any other partition stays empty. Not
+ * thread-safe.
  *
  * <p>The messages are only on disk. Each command writes its rows at once, in one update with its own place in the Raft log, and the next
  * checkpoint flushes them. After a restart or a copy, the rows can therefore be ahead of the checkpoint. The table then skips the commands

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Empties the outbox while its replica leads: writes shipments into the shard's log, sends them, and writes their ends. Nothing here is
- * stored; a new leader continues from the table. Any thread may call; the work runs on the executor, one task at a time.
+ * Publishes the messages of the MQTT outbox while its replica leads: writes shipments into the shard's log, sends them, and writes their
+ * ends. Nothing here is stored; a new leader continues from the table. Any thread may call; the work runs on the executor, one task at a
+ * time.
  */
 final class OutboxRelay {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxRelay.class);

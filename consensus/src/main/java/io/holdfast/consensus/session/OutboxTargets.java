@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The topics and subscribers of the cluster, as an outbox reaches them. Any thread. No method throws; futures fail with a refusal. */
+/** The topics and subscribers to which the outbox of MQTT sessions publishes. Any thread. No method throws; futures fail with a refusal. */
 public interface OutboxTargets {
     /** Completes with the topic that stores a message, or with null if none does. */
     CompletableFuture<@Nullable TopicRow> home(SessionMessage message);

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Callers that wait until messages have left the outbox. The table says what became of each, so any leader can answer. Any thread. */
+/** Callers that wait until MQTT messages have left the outbox. The table says what became of each, so any leader can answer. Any thread. */
 final class OutboxWaits {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Gives the coordinator access to its replica. Steps that arrive while a command is in flight share the next one. Any thread. */
+/**
+ * Gives the coordinator of MQTT sessions access to its replica. Steps that arrive while a command is in flight share the next one. Any
+ * thread.
+ */
 final class ReplicaSessionShard implements SessionShard {
     private static final CommandQueue.Limit LIMIT =
             new CommandQueue.Limit(20_000, "try again in a moment: a shard of sessions has too many requests");

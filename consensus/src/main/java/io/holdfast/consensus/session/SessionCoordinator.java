@@ -27,8 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * The leader's side of a shard of sessions. It writes requests to the shard's log, where {@link SessionTable} decides them. It gives up silent
- * owners, sweeps what is due, and empties the outbox. Any thread. Nothing here is stored: a new leader continues from the table.
+ * Coordinates a shard of MQTT sessions at its leader. It writes requests to the shard's log, where {@link SessionTable} decides them. It
+ * removes silent owners, applies deadlines, and empties the outbox. Any thread. Nothing here is stored: a new leader continues from the
+ * table.
  */
 public final class SessionCoordinator {
     /** The interval of {@link #tick}. */

@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that a shard has accepted and not published yet. Each one waits, or belongs to a shipment. A partition has one shipment at a
- * time, because a later one would fence it. Part of {@link SessionTable}.
+ * The MQTT wills and QoS 2 messages that a shard has accepted and not published yet. Each one waits, or belongs to a shipment: a batch for
+ * one partition. A partition has one shipment at a time, because a later one would fence it. Part of {@link SessionTable}.
  */
 final class SessionOutbox {
     /** The objects of a message, roughly. Replicas apply it, so a change needs a feature level. */

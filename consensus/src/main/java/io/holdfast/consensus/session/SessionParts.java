@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
-/** Converts the parts of a session's row that the table keeps as bytes. Each method throws a {@link Refusal} if they are not valid. */
+/** Converts the parts of an MQTT session's row that the table keeps as bytes. Each method throws a {@link Refusal} if they are not valid. */
 public final class SessionParts {
     /** Of the subscriptions of a page, before they are compressed. */
     public static final int PAGE_BYTES_MAX = 4 << 20;

@@ -12,7 +12,7 @@ import io.holdfast.v1.SessionWill;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/** Answers one question about the sessions of a shard. It runs under the replica's lock, so each page is small. */
+/** Answers one question about the MQTT sessions of a shard. It runs under the replica's lock, so each page is small. */
 final class SessionReads {
     private static final int PAGE_BYTES = 128 << 10;
     private static final int ROWS_MAX = 125;

@@ -17,7 +17,10 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions of a shard, by client id, by owner and by deadline. A row stays serialized, which takes a fraction of its objects' memory. */
+/**
+ * The MQTT sessions of a shard, by client id, by owner and by deadline. A row stays serialized, which takes a fraction of its objects'
+ * memory.
+ */
 final class SessionRows {
     /** What the indexes need for a row, roughly. Replicas apply it, so a change needs a feature level. */
     private static final int OVERHEAD_BYTES = 240;

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each operation does to a session. Part of {@link SessionTable}.
+ * Applies operations to an MQTT session. Part of {@link SessionTable}.
  *
  * <pre>
  * none --claim--> connected --close, owner lost, forced claim--> away --expiry, clean start--> none

@@ -7,7 +7,7 @@ import io.holdfast.internal.v1.SessionStepResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A replica of a shard of sessions, as its leader's side sees it. Any thread. */
+/** A replica of a shard of MQTT sessions, as its leader's side sees it. Any thread. */
 interface SessionShard {
     GroupId id();
 

@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The sessions of a shard, their owners and the outbox. An owner is a node, for as long as the shard hears from it. Replicated state: only
- * the apply thread changes it. The table of any other partition stays empty. Not thread-safe, apart from its public numbers.
+ * The MQTT sessions of a shard, their owners and the outbox. An owner is a node, for as long as the shard hears from it. Replicated state:
+ * only the apply thread changes it. The table of any other partition stays empty. Not thread-safe, apart from its public numbers.
  *
  * <pre>
  * head             SessionTableRow

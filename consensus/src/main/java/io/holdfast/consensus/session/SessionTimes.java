@@ -2,7 +2,7 @@ package io.holdfast.consensus.session;
 
 import io.holdfast.internal.v1.SessionRow;
 
-/** The deadlines of a session, in milliseconds since 1970. {@link Long#MAX_VALUE} stands for none. */
+/** The deadlines of an MQTT session, in milliseconds since 1970. {@link Long#MAX_VALUE} stands for none. */
 public final class SessionTimes {
     /** The expiry of a session that stays until it is deleted. */
     public static final long NEVER_SECONDS = 0xFFFF_FFFFL;

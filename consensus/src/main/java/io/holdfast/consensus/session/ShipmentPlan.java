@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Divides waiting messages into shipments. The messages of a subject keep their order, also if its home or partition changes. */
+/**
+ * Divides the waiting messages of the MQTT outbox into shipments, which are batches for one partition. The messages of a subject keep their
+ * order, also if its home or partition changes.
+ */
 final class ShipmentPlan {
     /** With the overhead of its records, such a batch is below the smallest limit that a node can have. */
     private static final int BYTES_MAX = 56 << 10;

@@ -1,4 +1,4 @@
-/** The sessions of clients in a shard: who has each, what it keeps, and the outbox that publishes messages and wills exactly once. */
+/** The MQTT sessions in a shard: who has each, what it keeps, and the outbox that publishes messages and wills exactly once. */
 @NullMarked
 package io.holdfast.consensus.session;
 

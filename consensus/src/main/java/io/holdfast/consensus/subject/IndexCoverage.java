@@ -3,7 +3,8 @@ package io.holdfast.consensus.subject;
 import java.nio.ByteBuffer;
 
 /**
- * What one generation of a partition's index contains. It has each record in [from, until), and may have records that were removed.
+ * The offsets that one generation of a partition's subject index covers. It has each record in [from, until), and may have records that were
+ * removed.
  *
  * @param generation 1 or 2. One serves readers while the other one is built
  * @param oldest no row has an earlier offset

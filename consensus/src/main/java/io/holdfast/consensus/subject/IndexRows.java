@@ -11,7 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The format of a partition's rows. A chunk has up to 64 offsets of one subject, and never changes. Numbers in keys are big-endian.
+ * The format of a partition's rows in the subject index. A chunk has up to 64 offsets of one subject, and never changes. Numbers in keys are
+ * big-endian.
  *
  * <pre>
  * key                                                        value

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The index of one partition as it was at one moment. Counts its look-ups, the steps. One thread, which also closes it. */
+/** A snapshot of one partition's subject index. Counts its look-ups, the steps. One thread, which also closes it. */
 final class IndexView implements AutoCloseable {
     private static final long[] NONE = {};
 

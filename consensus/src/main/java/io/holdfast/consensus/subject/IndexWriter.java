@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the rows of one replica up to date. It indexes only records below the stable offset, which never change. When retention or
+ * Keeps the subject index of one replica up to date. It indexes only records below the stable offset, which never change. When retention or
  * compaction has removed half of what is indexed, it builds the other generation from the log, and then drops the old one. One thread.
  */
 final class IndexWriter {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The verified rows of one replica, for readers. Any thread.
+ * The verified subject index of one replica, for readers. Any thread.
  *
  * @param number no other index of this process has it, so plans do not outlive their replica
  */

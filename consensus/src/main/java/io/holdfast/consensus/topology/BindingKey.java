@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.Comparator;
 
 /**
- * What makes two bindings of a namespace the same. The bindings of one destination are neighbours in the order.
+ * The identity of a binding within its namespace. The bindings of one destination are neighbours in the order.
  *
  * @param arguments a digest that does not depend on their order; empty if there are none
  */

@@ -16,8 +16,8 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchanges, declared queues and bindings of one namespace. Both ends of each binding exist. The default exchange has no row. Immutable;
- * a change costs O(log n) for each row that it adds or removes.
+ * The exchanges, declared queues and bindings of one namespace, which AMQP calls a virtual host. Both ends of each binding exist. The default
+ * exchange has no row. Immutable; a change costs O(log n) for each row that it adds or removes.
  */
 public final class Namespace {
     private static final TrackedMap<BindingKey, Binding> UNBOUND = TrackedMap.empty();

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What operators read about the engine: what a move does, what is in its way, and when it is due. All interfaces show these texts. */
+/**
+ * The texts for operators about a change of the engine: its effects, its obstacles, and when it is advisable. All interfaces show these
+ * texts.
+ */
 final class EngineFindings {
     private static final int NAMES_MAX = 3;
 

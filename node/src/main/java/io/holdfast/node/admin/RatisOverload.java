@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.function.Predicate;
 
 /**
- * Decides whether the load of this node has outgrown Ratis. A sign must show in four of five samples of the last five minutes, so a burst
- * or a node that warms up does not count. In memory only. Thread-safe.
+ * Detects that the load of this node is too high for Ratis. A sign must show in four of five samples of the last five minutes, so a burst or
+ * a node that warms up does not count. In memory only. Thread-safe.
  */
 final class RatisOverload {
     static final Duration SAMPLE_EVERY = Duration.ofSeconds(5);

@@ -13,7 +13,7 @@ import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
 import java.util.Map;
 
-/** The values that the settings of a topic can have. */
+/** Validates the settings of a topic. */
 public final class TopicSettings {
     public static final long YEAR_SECONDS = 366L * 86_400;
     /** Of every length of time that has no lower limit. */

@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Which filters a topic can list, and who may add them. Each check throws a {@link Refusal}. */
+/** Checks which subject filters a topic can list, and who may add them. Each check throws a {@link Refusal}. */
 final class TopicSubjects {
     private TopicSubjects() {}
 

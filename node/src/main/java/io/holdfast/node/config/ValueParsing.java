@@ -3,7 +3,7 @@ package io.holdfast.node.config;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 
-/** What the readers of values share. */
+/** Methods that the parsers of user input share. */
 final class ValueParsing {
     /** No valid value is longer. The limit keeps the work for a value small. */
     private static final int CHARACTERS_MAX = 100;

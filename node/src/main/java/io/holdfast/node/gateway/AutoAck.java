@@ -3,7 +3,7 @@ package io.holdfast.node.gateway;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 
-/** Settles messages for consumers that do not acknowledge them. */
+/** Settles messages for AMQP and STOMP consumers that do not acknowledge them. */
 public final class AutoAck {
     /** Smaller messages are accepted at once, which is cheaper. The buffers of the socket can lose as many of them as wait in the node. */
     private static final int LARGE_BYTES = 32 << 10;

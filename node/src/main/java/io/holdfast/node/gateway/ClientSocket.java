@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** What the node knows of a client's connection in any protocol: where it comes from, and for which users it counts. Any thread. */
+/** A client's connection in any protocol: its address, and the users for whose limits it counts. Any thread. */
 public final class ClientSocket {
     private static final int SMALL_READ_BYTES = 16 << 10;
 

@@ -4,7 +4,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.message.ConsumerConnection;
 import java.util.concurrent.CompletableFuture;
 
-/** Ties the consumers of each connection to the memory of the node. Any thread. */
+/** Creates the {@link ConsumerConnection} of each connection, which counts its deliveries in the node's memory. Any thread. */
 public record ConsumerConnections(MemoryShare unsettled) {
     ConsumerConnection open(ClientSocket socket, OutgoingBytes output) {
 

@@ -8,8 +8,8 @@ import io.holdfast.v1.ErrorReason;
 import java.util.function.Supplier;
 
 /**
- * Limits the heap for what the broker has not seen yet: open transactions, and the headers of incomplete messages. To wait for memory would
- * not help, because only further frames free it. Any thread.
+ * Limits the heap for the open transactions of AMQP and STOMP, and for the headers of incomplete messages. To wait for memory would not help,
+ * because only further frames free it. Any thread.
  */
 public final class ContentMemory {
     private static final int CONNECTION_PART = 2;

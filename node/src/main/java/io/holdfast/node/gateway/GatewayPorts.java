@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ports of all gateways share.
+ * The resources that the ports of all gateways share.
  *
  * @param tls null: connections are not encrypted. With {@code security.plaintext: accept}, each client chooses
  * @param users counts their connections

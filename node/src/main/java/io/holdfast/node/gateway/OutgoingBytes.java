@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a {@link CommandConnection} sends, in order. Threads copy their frames into its buffers. The event loop writes all of them at once,
- * after the reads that it is busy with. Messages count for the connection's {@link SubscriberBacklog}, and are dropped if that is full. Answers to
- * commands are never dropped: the connection stops reading instead. Deliveries from queues are never dropped either: their queues wait for
- * {@link #whenRoom}, and the connection still reads acknowledgements.
+ * The ordered output buffer of a {@link CommandConnection}. Threads copy their frames into its buffers. The event loop writes all of them at
+ * once, after the reads that it is busy with. Messages count for the connection's {@link SubscriberBacklog}, and are dropped if that is full.
+ * Answers to commands are never dropped: the connection stops reading instead. Deliveries from queues are never dropped either: their queues
+ * wait for {@link #whenRoom}, and the connection still reads acknowledgements.
  *
  * <p>A large body is not copied when it is added, so all its receivers share it. The event loop copies it piece by piece, as the socket takes
  * it.

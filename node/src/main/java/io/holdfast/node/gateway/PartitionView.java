@@ -3,7 +3,7 @@ package io.holdfast.node.gateway;
 import java.util.List;
 
 /**
- * Where a partition is.
+ * The leader and the replicas of a partition.
  *
  * @param leader 0 if none answers
  * @param replicas their nodes, with the preferred leader first

@@ -5,7 +5,7 @@ import io.holdfast.v1.TypedValue;
 import java.util.Map;
 
 /**
- * A message as exchanges and declared queues know it. {@link MessageRecords} stores it as a record.
+ * A message of AMQP or STOMP, as exchanges and declared queues handle it. {@link MessageRecords} stores it as a record.
  *
  * @param exchange where it was published; empty for the default exchange, whose routing keys are the names of queues
  */

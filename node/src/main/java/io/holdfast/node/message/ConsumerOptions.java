@@ -3,7 +3,7 @@ package io.holdfast.node.message;
 import java.util.List;
 
 /**
- * How a consumer wants its messages.
+ * The options of a queue's consumer in AMQP, STOMP or MQTT.
  *
  * @param name shown to operators; any text
  * @param isExclusive no other consumer may use the queue meanwhile

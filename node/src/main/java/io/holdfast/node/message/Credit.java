@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
 
-/** How many messages one consumer, or several together, may hold. The limit can change at any time. Any thread. */
+/** A prefetch limit: how many messages one consumer, or several together, may hold. The limit can change at any time. Any thread. */
 public final class Credit {
     public static final int UNLIMITED = Integer.MAX_VALUE;
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the arguments of one declaration. Each method throws a {@link Refusal} that names an invalid argument. */
+/** Reads the arguments of one AMQP or STOMP declaration. Each method throws a {@link Refusal} that names an invalid argument. */
 public final class DeclarationArguments {
     private static final int NAME_BYTES_MAX = 255;
 

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The properties of a message. Each is text of up to 255 bytes, which need not be UTF-8; a number has decimal digits. Immutable. */
+/**
+ * The properties of an AMQP or STOMP message. Each is text of up to 255 bytes, which need not be UTF-8; a number has decimal digits.
+ * Immutable.
+ */
 public final class MessageProperties {
     private static final int COUNT = MessageProperty.values().length;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The side of a consumer that a gateway provides. Called from any thread, one call at a time; no method may block. */
+/** The callbacks through which a gateway gets the messages of a consumer. Called from any thread, one call at a time; no method may block. */
 public interface MessageReceiver {
     /**
      * Takes messages in the order of their queue. The first call can come before the consumer's future has completed.

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the arguments of a declaration mean, for both kinds of queue and all protocols. Null stands for no limit, or no such setting.
+ * The parsed arguments of an AMQP or STOMP queue, logged or temporary. Null stands for no limit, or no such setting.
  *
  * @param expires the queue is deleted when it was not used for so long
  * @param deadLetterExchange empty for the default exchange

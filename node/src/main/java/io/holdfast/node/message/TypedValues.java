@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes and reads the values of headers and arguments. */
+/** Makes and reads the values of AMQP's headers and arguments. */
 public final class TypedValues {
     /** Lists and tables lie at most so deep in each other. Protobuf reads 100 levels, and a table takes three. */
     public static final int DEPTH_MAX = 24;

@@ -20,9 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client must be permitted to do with exchanges and declared queues; {@link AccessControl} decides. A queue has the permissions of its
- * topic, even a temporary one, which has only the name. Messages travel along bindings without further checks. So whoever opens a way for them
- * must be permitted to read where it begins, and to write where it ends.
+ * The permissions that a client needs for exchanges and declared queues; {@link AccessControl} decides. A queue has the permissions of its
+ * topic, even a temporary one, which has only the name. Messages travel along bindings without further checks. So whoever opens a way for
+ * them must be permitted to read where it begins, and to write where it ends.
  */
 public final class ExchangeAccess {
     /** In the namespace "/", the routing keys of this exchange are subjects. */

@@ -5,7 +5,7 @@ import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
 
-/** The memory for clients and what they send, which all ports of a node share. A request is an upload until it is complete. */
+/** The memory for connections and requests, which all ports of a node share. A request is an upload until it is complete. */
 public record InboundMemory(
         ConnectionMemory connections, UploadMemory uploads, RequestMemory requests, MemoryShare grpcWindows) {
     /** @param requestBytesMax see {@link RequestMemory} */

@@ -1,7 +1,7 @@
 package io.holdfast.node.request;
 
 /**
- * Whose memory a client uses: that of its user, or without a user that of its port.
+ * The account for a client's memory: its user, or without a user its port.
  *
  * @param user empty for a port
  * @param port 0 for a user

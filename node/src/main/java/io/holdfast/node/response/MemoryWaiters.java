@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Those who wait for the same memory. Most of a crowd may never read, and each of them then holds the memory until it is evicted. So most
- * turns go to waiters that differ from the crowd, and the rest to the one that has waited longest. The budget guards it.
+ * The clients that wait for the same memory. Many similar clients may never read, and each of them then holds the memory until it is evicted.
+ * So most turns go to waiters that differ from the majority, and the rest to the one that has waited longest. The budget guards it.
  */
 final class MemoryWaiters {
     private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -3,7 +3,7 @@ package io.holdfast.node.response;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Where the operation of a call gets the memory for the records that it reads or leases. Any thread. */
+/** Gives the operation of a call the memory for the records that it reads or leases. Any thread. */
 public interface ReadAllowance extends AutoCloseable {
     /** For a stream, which waits as long as it is open. */
     long WAIT_NANOS_UNLIMITED = Long.MAX_VALUE;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection, as the {@link ResponseBudget} knows it: how much it holds, and how fast it reads. Any thread. */
+/** The account of one connection in the {@link ResponseBudget}: how much memory it holds, and how fast its client reads. Any thread. */
 public final class ResponseAccount {
     /** One fast response proves little, because the socket's buffer may have taken it. */
     private static final long SLOW_FOR_NANOS = TimeUnit.SECONDS.toNanos(30);

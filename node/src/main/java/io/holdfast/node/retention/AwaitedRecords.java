@@ -3,7 +3,7 @@ package io.holdfast.node.retention;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.TopicRow;
 
-/** Keeps records for readers that are no groups. */
+/** Keeps records from deletion for readers other than groups, such as MQTT sessions. */
 public interface AwaitedRecords {
     /**
      * The offset before which the leader may delete records now. It does not block, so it can take several calls to reach {@code dueOffset}.

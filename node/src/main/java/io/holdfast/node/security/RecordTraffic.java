@@ -30,7 +30,7 @@ import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.SubscribeResponse;
 import java.util.Set;
 
-/** Which messages of the API count for the byte rates of a user: those with records, however small they are. */
+/** Decides which messages of the API count for the byte rates of a user: those with records, however small they are. */
 final class RecordTraffic {
     private static final Set<MethodDescriptor<?, ?>> CONSUMING = Set.of(
             LogServiceGrpc.getReadMethod(),

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What the first bytes of a connection say about its protocol. Without TLS, they are the method of a request or the preface of HTTP/2. With
- * TLS, they are a ClientHello (RFC 8446, 4.1.2), in which each client of gRPC offers {@code h2} (RFC 7301).
+ * The protocol of a connection, as its first bytes show it. Without TLS, they are the method of a request or the preface of HTTP/2. With TLS,
+ * they are a ClientHello (RFC 8446, 4.1.2), in which each client of gRPC offers {@code h2} (RFC 7301).
  */
 enum ClientProtocol {
     /** More bytes are needed, at most one TLS record. */

@@ -11,8 +11,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Java checks a certificate only in a full handshake. A client can resume that session for a day, also after the end of the certificate or
- * the removal of its authority. So the ports of clients check it again.
+ * Checks the certificates of resumed TLS sessions. Java checks a certificate only in a full handshake. A client can resume that session for a
+ * day, also after the end of the certificate or the removal of its authority.
  */
 public final class ResumedSessions {
     private static final AttributeKey<Supplier<NodeCertificates>> CERTIFICATES =

@@ -27,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads batches for gateways, from the local replica into the memory of their response. A read that needs more than the local disk, such as
- * one that meets damage, is a call of the API. Any thread.
+ * Reads batches for Kafka's fetches, from the local replica into the memory of their response. A read that needs more than the local disk,
+ * such as one that meets damage, is a call of the API. Any thread.
  */
 final class GatewayReads {
     /** Memory for records that were read ahead, for all consumers. */

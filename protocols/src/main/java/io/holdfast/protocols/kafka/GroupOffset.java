@@ -1,7 +1,7 @@
 package io.holdfast.protocols.kafka;
 
 /**
- * What a consumer group commits for a partition.
+ * The offset that a Kafka consumer group commits for a partition.
  *
  * @param offset negative to forget what was committed before
  * @param metadata text that the client stores with the offset; empty for none

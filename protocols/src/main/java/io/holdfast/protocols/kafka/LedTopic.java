@@ -6,7 +6,7 @@ import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.request.RequestContext;
 import java.util.function.IntFunction;
 
-/** A topic for one request of a caller who may read it, so that a request for many partitions is checked once. Any thread. */
+/** A topic for one Kafka request of a caller who may read it, so that a request for many partitions is checked once. Any thread. */
 public final class LedTopic {
     private final RequestContext context;
     private final TopicView topic;

@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Finds offsets in a partition that this node leads, for one request of a caller who may see its topic. Each result includes all committed
- * records. Any thread.
+ * Finds offsets in a partition that this node leads, for one Kafka request of a caller who may see its topic. Each result includes all
+ * committed records. Any thread.
  */
 public final class OffsetSearch {
     static final Start LATEST = Start.newBuilder().setLatest(true).build();

@@ -1,4 +1,4 @@
 package io.holdfast.protocols.kafka;
 
-/** A partition by the id of its topic. */
+/** Identifies a partition by its topic's id and its number. */
 public record PartitionRef(long topicId, int partition) {}

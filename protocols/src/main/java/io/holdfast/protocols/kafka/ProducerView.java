@@ -3,7 +3,7 @@ package io.holdfast.protocols.kafka;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer that a partition remembers.
+ * A producer that a partition remembers, as Kafka's tools show it.
  *
  * @param lastMs when its last batch was appended
  * @param open null unless it has records of an open transaction in the partition

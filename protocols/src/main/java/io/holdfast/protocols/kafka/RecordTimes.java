@@ -11,8 +11,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search for a record by the time that its producer gave it. It reads only the spans of the log that can have a better record than the
- * best one so far. One step at a time, on a thread that may wait for the disk.
+ * Finds a record for a Kafka client, by the time that its producer gave it. It reads only the spans of the log that can have a better record
+ * than the best one so far. One step at a time, on a thread that may wait for the disk.
  */
 final class RecordTimes {
     private static final int READ_BYTES = 256 << 10;

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's buffers outside the heap for records on their way from a segment to a socket. Each is allocated when it is first needed, and is
- * never freed. Netty's allocators return buffers of this size to the system, which then has to clear new pages for each response. Any thread.
+ * The node's buffers outside the heap for records on their way from a segment to a Kafka client. Each is allocated when it is first needed,
+ * and is never freed. Netty's allocators return buffers of this size to the system, which then has to clear new pages for each response. Any
+ * thread.
  */
 final class ResponseBuffers {
     private final List<BufferPool> pools;

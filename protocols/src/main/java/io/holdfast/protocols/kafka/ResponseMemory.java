@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The memory of one response with records, from which a socket sends without a copy. Small reads share a buffer. While the node has no free
- * buffer, the memory is in the heap. It must end in {@link #close} or {@link #asResponse}. One thread at a time.
+ * The memory of one Kafka response with records, from which a socket sends without a copy. Small reads share a buffer. While the node has no
+ * free buffer, the memory is in the heap. It must end in {@link #close} or {@link #asResponse}. One thread at a time.
  */
 public final class ResponseMemory implements ReadMemory, AutoCloseable {
     private final ResponseBuffers buffers;

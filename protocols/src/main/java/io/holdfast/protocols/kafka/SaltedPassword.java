@@ -4,7 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.ScramCredential;
 import io.holdfast.node.security.Passwords;
 
-/** A password that a client has salted for one mechanism of SCRAM. Immutable. */
+/** A password that a Kafka client has salted for one mechanism of SCRAM. Immutable. */
 public final class SaltedPassword {
     final ScramCredential credential;
 

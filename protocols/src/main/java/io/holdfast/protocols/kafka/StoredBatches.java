@@ -3,7 +3,7 @@ package io.holdfast.protocols.kafka;
 import java.nio.ByteBuffer;
 
 /**
- * The result of a read.
+ * The batches that were read for a Kafka fetch.
  *
  * @param bytes batches without gaps, valid until the {@link ResponseMemory} of the read is closed. No other reader has them
  * @param nextOffset where the reader continues

@@ -7,7 +7,9 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 
-/** Decides about a topic that is one item of a request. Protocols have one code for a topic that a client may not read, whatever the reason. */
+/**
+ * Checks the permission to read one topic of a Kafka request. Kafka has one code for a topic that a client may not read, whatever the reason.
+ */
 final class TopicReaders {
     private TopicReaders() {}
 

@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks for with CONNECT.
+ * The options of NATS's CONNECT command.
  *
  * @param isVerbose whether it wants +OK for each command
  * @param isPedantic whether it wants an error of its own for an invalid subject

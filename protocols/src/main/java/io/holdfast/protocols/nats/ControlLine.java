@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
-/** The first line of a command, split into words at spaces and tabs. Word 0 is the operation. Used again for each line. */
+/** The first line of a NATS command, split into words at spaces and tabs. Word 0 is the operation. Used again for each line. */
 final class ControlLine {
     /** No command has more, except those with JSON. */
     private static final int WORDS_MAX = 5;

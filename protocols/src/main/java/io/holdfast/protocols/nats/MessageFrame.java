@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as subscribers get it: the bytes before the id of the subscription, and those after it.
+ * A message as NATS subscribers get it: the bytes before the id of the subscription, and those after it.
  *
  * <pre>
  * MSG subject sid [reply] size CR LF payload CR LF

@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the commands of one client. It keeps nothing of a command that is not whole. One thread at a time.
+ * Reads the commands of one NATS client. It keeps nothing of a command that is not whole. One thread at a time.
  *
  * <pre>
  * CONNECT json                 SUB filter [group] sid       PING

@@ -1,6 +1,6 @@
 package io.holdfast.protocols.nats;
 
-/** Input after which a connection cannot continue. The message is the text of the {@code -ERR} that the client gets. */
+/** An error in the input of a NATS client, which ends the connection. The message is the text of the {@code -ERR} that the client gets. */
 final class NatsProtocolError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

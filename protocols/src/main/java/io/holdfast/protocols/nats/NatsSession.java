@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The messages and subscriptions of a client that has logged in. On the event loop; messages for the client arrive on any thread. */
+/** The messages and subscriptions of a NATS client that has logged in. On the event loop; messages for the client arrive on any thread. */
 final class NatsSession {
     private static final Logger LOG = LoggerFactory.getLogger(NatsSession.class);
 

@@ -9,7 +9,7 @@ import io.holdfast.node.gateway.CommandConnection;
 import java.util.List;
 
 /**
- * What INFO tells all clients of a node.
+ * The fields of NATS's INFO that are the same for all clients of a node.
  *
  * @param address host:port of this node
  * @param addresses of the nodes to which clients may reconnect; empty if there is no other

@@ -7,9 +7,10 @@ import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.v1.Outcome;
 
 /**
- * What a transaction does to the leases of a queue group. It freezes the lease of a record that it accepts: the lease stays live, does not
- * expire, and takes no other outcome. A commit accepts the record, and an abort releases it. A seek, purge or trim ends a frozen lease like
- * any other, with the same result as if the transaction had ended first. Stateless; changes the group's state for the apply thread.
+ * Applies transactions to the leases of a queue group. A transaction freezes the lease of a record that it accepts: the lease stays live,
+ * does not expire, and takes no other outcome. A commit accepts the record, and an abort releases it. A seek, purge or trim ends a frozen
+ * lease like any other, with the same result as if the transaction had ended first. Stateless; changes the group's state for the apply
+ * thread.
  */
 final class FrozenLeases {
     private final Progress progress;

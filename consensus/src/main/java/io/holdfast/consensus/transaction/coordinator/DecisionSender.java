@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Carries the decision of one transaction to its participants, until each has applied it. Nothing here is stored: a new leader starts again
- * with all participants, for which a repeated end changes nothing. Any thread.
+ * Sends the commit or abort of one transaction to its participants, until each has applied it. Nothing here is stored: a new leader starts
+ * again with all participants, for which a repeated end changes nothing. Any thread.
  */
 final class DecisionSender {
     private final TransactionEnd end;

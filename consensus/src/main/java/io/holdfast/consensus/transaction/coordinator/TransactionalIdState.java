@@ -30,7 +30,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of one transactional id: who has it, and what becomes of its transactions. Replicated state; only {@link TransactionTable}
+ * The state machine of one transactional id: its producer, and the state of its transaction. Replicated state; only {@link TransactionTable}
  * changes it.
  *
  * <pre>

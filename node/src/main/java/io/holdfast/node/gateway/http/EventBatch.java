@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
-/** Events that are sent at once. A record is written into it without further copies. One thread at a time. */
+/** Server-sent events that are written together. A record is written into it without further copies. One thread at a time. */
 final class EventBatch {
     private ByteString.Output bytes = ByteString.newOutput();
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Everything below {@code /v1/projects}: the REST form of Google's services, with the plain JSON of Protobuf. */
+/** Everything below {@code /v1/projects}: the REST form of Google Pub/Sub, with the plain JSON of Protobuf. */
 final class ProjectPages implements Pages {
     /** Enough for 10 MB in Base64. */
     private static final int BODY_BYTES_MAX = 16 << 20;

@@ -14,7 +14,7 @@ import io.holdfast.node.request.GrpcDialect;
 import java.util.List;
 import java.util.Objects;
 
-/** Says refusals as Google's REST services do: an object {@code error} with the name of a gRPC code, and the HTTP status of that code. */
+/** Formats refusals as the REST API of Pub/Sub does: an object {@code error} with the name of a gRPC code, and the HTTP status of that code. */
 final class ProjectProblems {
     private ProjectProblems() {}
 

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the responses of a subscription as events. The answer begins when the subscription is confirmed, so a refused one gets the status
- * of its error. Any thread.
+ * Sends the responses of a subscription as server-sent events. The answer begins when the subscription is confirmed, so a refused one gets
+ * the status of its error. Any thread.
  */
 final class SubjectEvents implements GatewayStream.Receiver<SubscribeResponse> {
     /** The connection takes the stream at once, unless the request asks only for the headers. */

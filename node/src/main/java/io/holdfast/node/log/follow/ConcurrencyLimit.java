@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Lets only some calls be in progress at once. The others wait in their order; callers bound how many they add. Any thread. */
+/** Limits the number of calls in progress. The others wait in their order; callers bound how many they add. Any thread. */
 public final class ConcurrencyLimit {
     private final Executor executor;
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reads that a node makes for all its subscribers, on its own behalf: callers have checked the permissions. It bounds how many are in
- * progress. Reads of local replicas have turns of their own, so that they do not wait for a node that does not answer. Any thread.
+ * progress. Reads of local replicas have a limit of their own, so that they do not wait for a node that does not answer. Any thread.
  */
 public final class HomeReads {
     private static final int LOCAL_READS_MAX = 16;

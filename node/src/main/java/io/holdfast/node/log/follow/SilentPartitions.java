@@ -13,8 +13,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The partitions whose leader has not answered. A call to one of them would occupy a turn for seconds, so their subscribers could stall all
- * others. Such calls fail at once instead, and one probe for each partition finds out when it answers again. Any thread.
+ * The partitions whose leader has not answered. A call to one of them would count against the concurrency limit for seconds, so their
+ * subscribers could stall all others. Such calls fail at once instead, and one probe for each partition finds out when it answers again. Any
+ * thread.
  */
 final class SilentPartitions {
     /** A partition that no subscriber asks for is forgotten after this time. */

@@ -3,7 +3,7 @@ package io.holdfast.node.queue.feed;
 import io.holdfast.internal.v1.Attendance;
 import java.util.concurrent.CompletableFuture;
 
-/** What the leader of a partition knows about one feed. Only the tasks of its {@link FeedCoordinator} use it. */
+/** The state of one feed at the leader of a partition. Only the tasks of its {@link FeedCoordinator} use it. */
 final class FeedState {
     final String member;
 

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves the memory for takes that follow each other. The leader leases no more than was reserved. If the next record is larger, the
- * leader answers with its size, and the next take waits for that much. Only the tasks of the feed use it.
+ * Reserves the memory for a feed's consecutive takes, its requests for records. The leader leases no more than was reserved. If the next
+ * record is larger, the leader answers with its size, and the next take waits for that much. Only the tasks of the feed use it.
  */
 final class TakeMemory {
     /** A take that waits for records may get this much without a reservation, so that idle queues hold none. */

@@ -1,5 +1,5 @@
 /**
- * Queue groups for consumers that know no leases. On the node of the consumers, a {@code Feed} is their member of the group. At the leader
+ * Queue groups for consumers of AMQP, STOMP and MQTT. On the node of the consumers, a {@code Feed} is their member of the group. At the leader
  * of each partition, a {@code FeedCoordinator} knows the feeds of all nodes.
  */
 @NullMarked

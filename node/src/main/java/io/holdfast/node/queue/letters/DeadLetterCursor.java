@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a page begins. The client keeps it as a token, so any node can answer for the next page.
+ * The start of a page of dead letters. The client keeps it as a token, so any node can answer for the next page.
  *
  * @param range fixed by the first page, so that new dead letters cannot make the pages endless
  * @param taken how many letters the pages before have redriven, or have planned to

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests, and keeps connections for the next ones. It follows no redirect and uses no proxy. The client of Java 17 is no
+ * Sends HTTP push requests, and keeps connections for the next ones. It follows no redirect and uses no proxy. The client of Java 17 is no
  * alternative: it cannot be closed, and resolves names on the threads of all requests. Push thread only.
  */
 final class PushClient implements AutoCloseable {

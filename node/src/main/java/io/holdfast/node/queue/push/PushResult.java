@@ -3,7 +3,7 @@ package io.holdfast.node.queue.push;
 import java.util.Set;
 
 /**
- * How a request has ended.
+ * The result of one HTTP push request.
  *
  * @param status of the response; 0 if there was none
  * @param text for operators. It has nothing of the URL and no text of the endpoint, because both can contain secrets

@@ -7,7 +7,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.v1.Settlement;
 import java.util.concurrent.CompletableFuture;
 
-/** What a pusher asks of its queue group. Any thread; the methods do not throw. */
+/** The calls of a {@link Pusher} to its queue group. Any thread; the methods do not throw. */
 public interface PushedQueues {
     /** Leases records of partitions that this node leads. */
     CompletableFuture<AcquireResponse> acquire(AcquireRequest request);

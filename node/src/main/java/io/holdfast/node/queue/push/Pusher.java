@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member of one group on this node, for one push setting. It leases only records that it can send at once, and settles each by its
- * answer. The group keeps order and counts failures, as for any member, so a pusher stores nothing. Push thread only.
+ * Pushes the records of one queue group to its HTTP endpoint, as this node's member of the group. It leases only records that it can send at
+ * once, and settles each by its answer. The group keeps order and counts failures, as for any member, so a pusher stores nothing. Push thread
+ * only.
  */
 final class Pusher {
     /** How long open requests may continue after {@link #stop}. */

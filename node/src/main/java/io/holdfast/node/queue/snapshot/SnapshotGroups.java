@@ -10,7 +10,7 @@ import io.holdfast.v1.SoughtPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What the service of snapshots needs from queue groups. Any thread; does not block. */
+/** The operations on queue groups that the service of snapshots needs. Any thread; does not block. */
 public interface SnapshotGroups {
     /** @throws Refusal if the topic or group does not exist */
     GroupRow get(String topic, String name);

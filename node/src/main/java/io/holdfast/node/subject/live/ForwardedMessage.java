@@ -4,7 +4,7 @@ import io.holdfast.subject.Subject;
 import java.util.List;
 
 /**
- * A message between two nodes.
+ * A live message that one node forwards to another.
  *
  * @param groups the live groups that the receiving node serves; in a return, those that had no member there
  * @param tried the nodes that have returned the message

@@ -4,7 +4,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The contents of one backlog that other backlogs can hold too. The lock of the backlog guards it. */
+/** The message bodies in one subscriber's backlog that other backlogs can hold too. The lock of the backlog guards it. */
 final class HeldContents {
     private final FanoutMemory memory;
     private Map<Object, Held> contents = Map.of();

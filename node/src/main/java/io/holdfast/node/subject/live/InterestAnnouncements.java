@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interests of this node as other nodes learn them, and what each link still has to send. Changes are numbered. Any thread.
+ * The subscription interests that this node announces, and the changes that each link still has to send. Changes are numbered. Any thread.
  *
  * <p>Beyond a limit, a new interest is announced with a wider filter, which many share. Other nodes then send more than is needed, but
  * keep less. Live groups are always announced exactly, because the publisher's node chooses the member's node.

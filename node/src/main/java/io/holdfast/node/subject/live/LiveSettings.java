@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * What a bus takes from its surroundings, besides the node's limits.
+ * The settings of a {@link LiveBus}, besides the node's limits.
  *
  * @param exactInterestsMax how many interests the node announces before it uses wider filters
  * @param confirmTimeout how long a subscription waits for other nodes

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The reasons why one publisher should stop for a while. Any thread. */
+/** Tracks the reasons for which one publisher must pause. Any thread. */
 final class PublisherBackpressure {
     private final Router router;
     private final Supplier<RequestContext> contexts;

@@ -3,7 +3,7 @@ package io.holdfast.node.subject.router;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 
-/** What the router of a node counts. */
+/** The metrics of a node's {@link Router}. */
 final class RouterMetrics {
     final Counter stored;
     /** Messages that were accepted, but that their home has refused or not confirmed. */

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one connection or call publishes and subscribes to. One thread at a time publishes; any thread may call the other methods. No method
- * blocks. Receivers on this node get the session as the sender of its messages.
+ * Publishes and subscribes to subjects for one connection or call. One thread at a time publishes; any thread may call the other methods. No
+ * method blocks. Receivers on this node get the session as the sender of its messages.
  */
 public final class RouterSession implements PausableSender, AutoCloseable {
     private final Router router;

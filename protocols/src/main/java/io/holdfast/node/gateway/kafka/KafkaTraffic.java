@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.jspecify.annotations.Nullable;
 
-/** Which of Kafka's responses count for the consume rate of a user. */
+/** Decides which of Kafka's responses count for the consume rate of a user. */
 final class KafkaTraffic {
     private KafkaTraffic() {}
 

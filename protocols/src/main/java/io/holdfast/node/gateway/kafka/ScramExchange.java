@@ -20,7 +20,7 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One login by SCRAM (RFC 5802), after the client's first message. Immutable.
+ * One Kafka login by SCRAM (RFC 5802), after the client's first message. Immutable.
  *
  * <p>librdkafka before 2.6.1 puts its own nonce once more before the nonce of its last message. Kafka's class refuses that, so the last
  * step is here. The proof still covers the fresh nonce of the server, so it cannot be replayed.

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The retained messages of the cluster. Callers check the permissions. Any thread; no method blocks. Futures fail with a refusal. */
+/** The retained MQTT messages of the cluster. Callers check the permissions. Any thread; no method blocks. Futures fail with a refusal. */
 public final class RetainedMessages {
     private static final int BATCH_BYTES_MAX = 512 << 10;
 

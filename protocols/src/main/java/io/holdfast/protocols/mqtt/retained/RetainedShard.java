@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The partition that has the retained messages, wherever its leader is. The first write creates it. Any thread; no method blocks. */
+/** The partition that has the retained MQTT messages, wherever its leader is. The first write creates it. Any thread; no method blocks. */
 final class RetainedShard {
     /** The time of one attempt. A leader that is cut off may never answer. */
     private static final Duration ATTEMPT = Duration.ofSeconds(5);

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one connection does with its session. Only on {@link SessionListener#thread}; no method blocks. Futures complete on any thread, and
- * fail with a {@link Refusal}.
+ * The operations of one MQTT connection on its session. Only on {@link SessionListener#thread}; no method blocks. Futures complete on any
+ * thread, and fail with a {@link Refusal}.
  */
 public final class ClientSession {
     private final OwnedSession owned;

@@ -16,7 +16,7 @@ import io.holdfast.protocols.mqtt.session.store.SessionStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Opens the sessions of this node's connections. Any thread. */
+/** Opens the MQTT sessions of this node's connections. Any thread. */
 public final class ClientSessions {
     private final Router router;
     private final SessionStore store;

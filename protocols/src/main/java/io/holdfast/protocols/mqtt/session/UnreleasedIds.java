@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The packet ids of QoS 2 that one connection has not released, if no other connection can repeat their messages. Not thread-safe. */
+/** The packet ids of QoS 2 that one MQTT connection has not released, if no other connection can repeat their messages. Not thread-safe. */
 final class UnreleasedIds {
     /** Above it, the id of a stored message takes only a bit. A client before version 5 may use all 65,535. */
     static final int RECENT_MAX = 256;

@@ -1,4 +1,4 @@
-/** What a connection does with a session that can outlive it, for all protocols. */
+/** MQTT sessions, which can outlive their connections. */
 @NullMarked
 package io.holdfast.protocols.mqtt.session;
 

@@ -19,7 +19,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks for with CONNECT.
+ * The fields of MQTT's CONNECT packet.
  *
  * @param isBridge whether the client has said that it is another broker, in the way of Mosquitto
  * @param hasAssignedId whether the client has left the choice of its id to the node

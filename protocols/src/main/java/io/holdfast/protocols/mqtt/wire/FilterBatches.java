@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Passes the filters of consecutive packets of one type to the session in batches, one batch at a time. So small packets share a write,
+ * Passes the filters of consecutive MQTT packets of one type to the session in batches, one batch at a time. So small packets share a write,
  * and a large one leaves the event loop to other connections in between. On the event loop.
  *
  * @param <F> a filter

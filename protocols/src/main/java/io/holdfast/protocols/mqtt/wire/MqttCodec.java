@@ -24,7 +24,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Netty's decoder and encoder, for whole packets. They work only in a pipeline, and keep the version in its channel. A connection reads
+ * Netty's decoder and encoder, for whole MQTT packets. They work only in a pipeline, and keep the version in its channel. A connection reads
  * and writes without them in its pipeline, so each thread has an embedded channel for each version. Any thread.
  */
 final class MqttCodec {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Cuts the bytes of one client into packets, logs the client in, opens its session, and notices its silence. On the event loop. */
+/** Cuts the bytes of one MQTT client into packets, logs the client in, opens its session, and notices its silence. On the event loop. */
 final class MqttConnection implements CommandConnection.Protocol {
     static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(30);
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client that is connected: its session, the answers that it awaits, and how its connection ends. On the event loop. */
+/** The state that the handlers of one MQTT connection share: its session, its pending replies, and how it ends. On the event loop. */
 final class MqttContext {
     private static final Logger LOG = LoggerFactory.getLogger(MqttContext.class);
     /** How long a connection that ends waits for the answers before its last packet. */

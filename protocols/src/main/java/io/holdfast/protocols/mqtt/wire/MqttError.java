@@ -1,6 +1,6 @@
 package io.holdfast.protocols.mqtt.wire;
 
-/** A packet that ends its connection. It has no stack trace, because it is the client's fault. */
+/** An error in an MQTT packet, which ends the connection. It has no stack trace, because it is the client's fault. */
 final class MqttError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

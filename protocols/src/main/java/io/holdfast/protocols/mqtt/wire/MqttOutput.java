@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
-/** Sends what a session has for its client. Any thread. */
+/** Sends the deliveries of a session to its MQTT client. Any thread. */
 final class MqttOutput implements SessionListener {
     private static final byte[] EMPTY = {};
 

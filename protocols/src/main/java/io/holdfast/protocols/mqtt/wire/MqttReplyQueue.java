@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the packets of one client in their order, each when the core has done its work. On the event loop. */
+/** Answers the packets of one MQTT client in their order, each when the core has done its work. On the event loop. */
 final class MqttReplyQueue {
     /** With so many waiting answers, the connection reads no further packet until half of them are sent. */
     private static final int WAITING_MAX = 2 * PublishHandler.IN_FLIGHT_MAX;

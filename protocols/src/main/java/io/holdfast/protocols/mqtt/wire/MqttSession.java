@@ -13,7 +13,7 @@ import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import java.util.concurrent.CompletableFuture;
 
-/** Handles the packets of a client that is connected. On the event loop. */
+/** Handles the packets of an MQTT client that is connected. On the event loop. */
 final class MqttSession {
     private static final int STEP_BYTES_BEFORE_V5 = 4;
     private static final int DISCONNECT_BYTES_BEFORE_V5 = 2;

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes subjects of the topic names of one connection, and subscriptions of topic filters. On the event loop. */
+/** Makes subjects of the topic names of one MQTT connection, and subscriptions of topic filters. On the event loop. */
 final class MqttTopicNames {
     static final int ALIASES_MAX = 10;
 

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Utf8;
 import java.util.HexFormat;
 
-/** A client may close its connection when a text has a control character or a noncharacter (MQTT 5, 1.5.4), so no publisher can send it one. */
+/**
+ * Keeps forbidden characters out of the texts of packets. A client may close its connection when a text has a control character or a
+ * noncharacter (MQTT 5, 1.5.4), so no publisher can send it one.
+ */
 final class PacketText {
     private static final HexFormat CODES = HexFormat.of().withUpperCase().withPrefix("%");
     private static final int BYTES_MAX = 65_535;

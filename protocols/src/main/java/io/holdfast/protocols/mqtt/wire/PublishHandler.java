@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the messages that one client publishes. On the event loop. */
+/** Handles the messages that one MQTT client publishes. On the event loop. */
 final class PublishHandler {
     /** The receive maximum of a node. A client of an older version is not told, and waits instead. */
     static final int IN_FLIGHT_MAX = 1_024;

@@ -5,7 +5,7 @@ import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.FinalRefusals;
 import org.jspecify.annotations.Nullable;
 
-/** The reason codes of version 5 that a node sends, and which of them stands for a refusal of the core. Each packet allows only some. */
+/** The reason codes of MQTT 5 that a node sends, and which of them stands for a refusal of the core. Each packet allows only some. */
 enum ReasonCode {
     SUCCESS(0x00),
     NO_SUBSCRIPTION_EXISTED(0x11),

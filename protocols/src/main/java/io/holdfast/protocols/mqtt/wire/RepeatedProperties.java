@@ -6,7 +6,7 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttQoS;
 
-/** Finds a property that a packet of version 5 has twice. The decoder keeps only the last one, so this class reads the bytes. Any thread. */
+/** Finds a property that a packet of MQTT 5 has twice. The decoder keeps only the last one, so this class reads the bytes. Any thread. */
 final class RepeatedProperties {
     private static final int PACKET_ID_BYTES = 2;
     private static final int REASON_CODE_BYTES = 1;

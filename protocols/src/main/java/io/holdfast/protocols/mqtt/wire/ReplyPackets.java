@@ -26,7 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the packets of a node other than PUBLISH, for one client. A refusal has a reason string if the client accepts one. Any thread.
+ * Encodes the packets of a node other than PUBLISH, for one MQTT client. A refusal has a reason string if the client accepts one. Any thread.
  *
  * @param packetBytesMax that the client accepts
  * @param wantsProblems whether a packet other than CONNACK and DISCONNECT may have a reason string

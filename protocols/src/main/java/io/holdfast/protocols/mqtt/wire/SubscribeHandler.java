@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Handles SUBSCRIBE and UNSUBSCRIBE of one client. Its later requests of other types wait for them. On the event loop. */
+/** Handles SUBSCRIBE and UNSUBSCRIBE of one MQTT client. Its later requests of other types wait for them. On the event loop. */
 final class SubscribeHandler {
     static final int FILTERS_MAX = 100_000;
 

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What the requests for topics, subscriptions and snapshots have in common: labels, update masks and pages. Throws {@link Refusal}s. */
+/** The fields that Pub/Sub's requests for topics, subscriptions and snapshots share: labels, update masks and pages. Throws {@link Refusal}s. */
 final class CommonFields {
     private static final String LETTER = "\\p{Ll}\\p{Lo}";
     private static final Pattern LABEL_VALUE = Pattern.compile("[" + LETTER + "\\p{N}_-]*");

@@ -7,7 +7,7 @@ import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.QueueConfig;
 import java.util.Set;
 
-/** Translates the push config of a subscription to that of a queue group, and back. The core checks the endpoint. */
+/** Translates the push config of a Pub/Sub subscription to that of a queue group, and back. The core checks the endpoint. */
 final class PushFields {
     private static final String VERSION = "x-goog-version";
 

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Translates the names and lifetimes of snapshots. */
+/** Translates the names and lifetimes of Pub/Sub snapshots. */
 final class SnapshotFields {
     private static final Duration LIFETIME_MAX = Duration.ofDays(7);
     private static final Duration LIFETIME_MIN = Duration.ofHours(1);

@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the fields of a subscription to the settings of a queue group, and back. Reading throws a {@link Refusal} if a value is invalid,
- * or needs a feature that Holdfast lacks.
+ * Translates the fields of a Pub/Sub subscription to the settings of a queue group, and back. Reading throws a {@link Refusal} if a value is
+ * invalid, or needs a feature that Holdfast lacks.
  */
 final class SubscriptionFields {
     static final String DEAD_LETTER_POLICY = "dead_letter_policy";

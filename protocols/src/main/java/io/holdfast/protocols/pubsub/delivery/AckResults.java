@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What became of some {@link Acknowledgements}, in the forms in which Pub/Sub reports it. Immutable. */
+/** The results of some {@link Acknowledgements}, in the forms in which Pub/Sub reports it. Immutable. */
 final class AckResults {
     private static final String REASON = "EXACTLY_ONCE_ACKID_FAILURE";
     private static final String PERMANENT = "PERMANENT_FAILURE_INVALID_ACK_ID";

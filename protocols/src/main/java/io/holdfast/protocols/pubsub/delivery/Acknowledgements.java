@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The acknowledgements and new deadlines of one request, as settlements. An ack id is a lease token in base64. One thread at a time. */
+/** The acknowledgements and new deadlines of one Pub/Sub request, as settlements. An ack id is a lease token in base64. One thread at a time. */
 final class Acknowledgements {
     private final List<String> ids = new ArrayList<>();
     private final SettleRequest.Builder request = SettleRequest.newBuilder();

@@ -23,7 +23,7 @@ import io.holdfast.v1.Record;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Publishes messages as records. The messages of a request have one ordering key, so they go to one partition together. Any thread. */
+/** Publishes Pub/Sub messages as records. The messages of a request have one ordering key, so they go to one partition together. Any thread. */
 public final class PublishCalls {
     private static final int MESSAGES_MAX = 1000;
     private static final int REQUEST_BYTES_MAX = 10 << 20;

@@ -17,7 +17,7 @@ import io.holdfast.v1.QueueServiceGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The calls by which subscribers get and acknowledge messages. Any thread. */
+/** The calls by which Pub/Sub subscribers get and acknowledge messages. Any thread. */
 public final class PullCalls {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 

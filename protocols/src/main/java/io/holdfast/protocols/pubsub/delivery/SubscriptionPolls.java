@@ -13,7 +13,7 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
 import java.util.List;
 
-/** What Pull and StreamingPull share: the poll of a subscription's group, and its records as messages. */
+/** Builds the poll of a Pub/Sub subscription's group, and converts its records to messages, for Pull and StreamingPull. */
 final class SubscriptionPolls {
     static final int MESSAGES_MAX = 1000;
 

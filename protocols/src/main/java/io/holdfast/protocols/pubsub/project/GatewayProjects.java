@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics and queue groups that a caller may see, by their names in projects. Answers from this node's copy of the metadata, and changes
- * nothing. Any thread.
+ * The topics and queue groups that a caller may see, by their names in Pub/Sub projects. Answers from this node's copy of the metadata, and
+ * changes nothing. Any thread.
  */
 public final class GatewayProjects {
     private final ClusterState state;

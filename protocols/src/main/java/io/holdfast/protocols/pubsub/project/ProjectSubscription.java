@@ -5,7 +5,7 @@ import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.SubscriptionEntry;
 
 /**
- * A subscription of a project, as it was at the time of the lookup.
+ * A Pub/Sub subscription of a project, as it was at the time of the lookup.
  *
  * @param group name of its queue group in Holdfast
  * @param entry made up from the name if the group has none

@@ -4,7 +4,7 @@ import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicEntry;
 
 /**
- * A topic of a project, as it was at the time of the lookup.
+ * A Pub/Sub topic of a project, as it was at the time of the lookup.
  *
  * @param name of the topic in Holdfast
  * @param entry made up from the name if the topic has none

@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Turns every failure into the status that Google's clients expect. They retry by the code alone, and accept duplicates. So everything that
- * passes is UNAVAILABLE, even if the request may have had an effect. Any thread.
+ * Turns every failure into the status that Pub/Sub's clients expect. They retry by the code alone, and accept duplicates. So every temporary
+ * failure is UNAVAILABLE, even if the request may have had an effect. Any thread.
  */
 public final class PubSubErrors {
     private static final String DOMAIN = "pubsub.googleapis.com";

@@ -2,7 +2,7 @@ package io.holdfast.protocols.pubsub.resource;
 
 import io.holdfast.consensus.Refusal;
 
-/** Checks numbers against the ranges that Google documents. Each method returns its number, or throws a {@link Refusal}. */
+/** Checks numbers against the ranges that Google documents for Pub/Sub. Each method returns its number, or throws a {@link Refusal}. */
 public final class RangeChecks {
     public static final int DEADLINE_SECONDS_MIN = 10;
     public static final int DEADLINE_SECONDS_MAX = 600;

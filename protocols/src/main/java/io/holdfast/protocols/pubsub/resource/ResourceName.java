@@ -7,7 +7,7 @@ import io.holdfast.v1.TopicEntry;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** A name such as {@code projects/shop/topics/orders}. The methods that read a name throw a {@link Refusal} if it is invalid. */
+/** A Pub/Sub name such as {@code projects/shop/topics/orders}. The methods that read a name throw a {@link Refusal} if it is invalid. */
 public record ResourceName(String project, Kind kind, String id) {
     /** Stands for the topic of a subscription that has outlived it. */
     public static final String DELETED_TOPIC = "_deleted-topic_";

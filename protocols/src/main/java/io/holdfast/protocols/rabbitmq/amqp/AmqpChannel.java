@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the commands of one open channel. {@link ChannelCommandQueue} calls it for one command at a time. On the event loop. */
+/** Translates the commands of one open AMQP channel. {@link ChannelCommandQueue} calls it for one command at a time. On the event loop. */
 final class AmqpChannel {
     private final int number;
     private final AmqpContext peer;

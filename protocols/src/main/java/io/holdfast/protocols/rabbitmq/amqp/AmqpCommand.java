@@ -1,7 +1,7 @@
 package io.holdfast.protocols.rabbitmq.amqp;
 
 /**
- * A method that a client has sent, with its message if it has one.
+ * A method that an AMQP client has sent, with its message if it has one.
  *
  * @param bytes about the memory that its fields take
  */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens and closes one connection, and passes the commands of its channels to its session. On the event loop. */
+/** Opens and closes one AMQP connection, and passes the commands of its channels to its session. On the event loop. */
 final class AmqpConnection implements CommandConnection.Protocol {
     static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
     /** How long a client has to confirm a close, or to close its socket. */

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers of one channel, and their prefetch. On the event loop. */
+/** The consumers of one AMQP channel, and their prefetch. On the event loop. */
 final class AmqpConsumers {
     /** In all channels of a connection. */
     static final int COUNT_MAX = 10_000;

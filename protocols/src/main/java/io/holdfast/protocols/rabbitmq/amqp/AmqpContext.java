@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * What the channels of an open connection know of it.
+ * The state of an open AMQP connection that its channels share.
  *
  * @param consumers their number, in all channels
  * @param fail closes the connection

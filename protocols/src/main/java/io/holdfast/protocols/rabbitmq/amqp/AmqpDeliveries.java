@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends messages to a channel, numbers them, and keeps those that the client has to settle. On the event loop. */
+/** Sends messages to an AMQP channel, numbers them, and keeps those that the client has to settle. On the event loop. */
 final class AmqpDeliveries {
     /** Frames go to the connection in pieces of about this size. */
     private static final int PIECE_BYTES = 8 << 10;

@@ -2,7 +2,7 @@ package io.holdfast.protocols.rabbitmq.amqp;
 
 import org.jspecify.annotations.Nullable;
 
-/** Closes a channel or a connection. The client gets its code, its text and the method that has caused it. */
+/** Closes an AMQP channel or a connection. The client gets its code, its text and the method that has caused it. */
 final class AmqpError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

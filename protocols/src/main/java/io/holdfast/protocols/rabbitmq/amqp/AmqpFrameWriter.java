@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Writes frames into an array that grows. One thread. */
+/** Writes AMQP frames into an array that grows. One thread. */
 final class AmqpFrameWriter {
     private static final int INITIAL_BYTES = 64;
 

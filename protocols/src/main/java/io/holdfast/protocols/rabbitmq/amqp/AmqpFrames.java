@@ -1,7 +1,7 @@
 package io.holdfast.protocols.rabbitmq.amqp;
 
 /**
- * The layout and the limits of frames. Numbers are big-endian.
+ * The layout and the limits of AMQP frames. Numbers are big-endian.
  *
  * <pre>
  * type (1)  channel (2)  size (4)  payload (size)  0xCE

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the node offers to a new connection, and what it makes of the client's choices. */
+/** Negotiates a new AMQP connection: makes the node's offers, and checks the client's choices. */
 final class AmqpHandshake {
     /** "AMQP", 0, and the version. */
     static final long HEADER = 0x414D5150_00_00_09_01L;

@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.amqp;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The methods that a client or the node sends, with their numbers on the wire. */
+/** The AMQP methods that a client or the node sends, with their numbers on the wire. */
 enum AmqpMethod {
     CONNECTION_START(10, 10),
     CONNECTION_START_OK(10, 11),

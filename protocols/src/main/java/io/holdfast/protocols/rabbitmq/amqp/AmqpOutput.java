@@ -4,7 +4,7 @@ import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.message.BrokerMessage;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends the frames of one connection. On its event loop. */
+/** Sends the frames of one AMQP connection. On its event loop. */
 final class AmqpOutput {
     private final OutgoingBytes output;
     private int frameBytesMax = AmqpFrames.BYTES_MIN;

@@ -14,8 +14,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the frames of one connection into commands. The frames of a message follow each other on their channel, but those of other channels
- * may come between them. After an {@link AmqpError} the parser must not be used again. One thread.
+ * Turns the frames of one AMQP connection into commands. The frames of a message follow each other on their channel, but those of other
+ * channels may come between them. After an {@link AmqpError} the parser must not be used again. One thread.
  */
 final class AmqpParser {
     /** Until the client has tuned the connection. Its login can contain a long token. */

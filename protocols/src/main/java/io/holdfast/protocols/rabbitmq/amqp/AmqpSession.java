@@ -7,7 +7,7 @@ import io.netty.util.collection.IntObjectMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The channels of an open connection. On the event loop. */
+/** The channels of an open AMQP connection. On the event loop. */
 final class AmqpSession {
     private static final int CHANNEL_BYTES = 2 << 10;
 

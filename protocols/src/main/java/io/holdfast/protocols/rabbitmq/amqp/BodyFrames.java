@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.amqp;
 import com.google.protobuf.ByteString;
 import java.util.AbstractList;
 
-/** The frames of a body, each as its head, its payload and its end. It copies nothing of the body, and makes each part when it is read. */
+/** The AMQP frames of a body, each as its head, its payload and its end. It copies nothing of the body, and makes each part when it is read. */
 final class BodyFrames extends AbstractList<ByteString> {
     private static final int PARTS = 3;
     private static final ByteString END = ByteString.copyFrom(new byte[] {(byte) AmqpFrames.END});

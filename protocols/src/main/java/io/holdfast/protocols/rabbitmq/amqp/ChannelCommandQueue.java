@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the commands of one channel number in their order, and opens and closes its channel. While a command waits for the broker, later
+ * Runs the commands of one AMQP channel number in their order, and opens and closes its channel. While a command waits for the broker, later
  * ones wait here, and other channels go on. On the event loop.
  */
 final class ChannelCommandQueue {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Collects what a channel publishes and settles until it commits or rolls back. The broker sees nothing before. On the event loop. */
+/** Collects what an AMQP channel publishes and settles until it commits or rolls back. The broker sees nothing before. On the event loop. */
 final class ChannelTransaction {
     static final int BYTES_MAX = 32 << 20;
 

@@ -9,8 +9,8 @@ import io.holdfast.v1.TypedValue;
 import java.util.Map;
 
 /**
- * The frame between a method and the body of its message. Each flag, from the highest, says whether a property follows. The headers are the
- * third.
+ * The AMQP frame between a method and the body of its message. Each flag, from the highest, says whether a property follows. The headers are
+ * the third.
  *
  * <pre>
  * class (2)  weight (2)  size of the body (8)  flags (2)  properties

@@ -10,7 +10,7 @@ import io.holdfast.v1.ExchangeType;
 import io.holdfast.v1.QueueDeclaration;
 import java.util.concurrent.CompletableFuture;
 
-/** Translates the methods of the classes exchange and queue for one channel. On the event loop. */
+/** Translates the methods of the classes exchange and queue for one AMQP channel. On the event loop. */
 final class DeclarationCommands {
     private static final CharMatcher LINE_ENDS = CharMatcher.anyOf("\r\n");
     private static final String DELAYED = "x-delayed-message";

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes tables, and keeps the type of each value. The letters of the types are RabbitMQ's, which differ from those of the
- * specification. {@code U} and {@code L}, which some clients send, are read as {@code s} and {@code l}.
+ * Reads and writes AMQP field tables, and keeps the type of each value. The letters of the types are RabbitMQ's, which differ from those of
+ * the specification. {@code U} and {@code L}, which some clients send, are read as {@code s} and {@code l}.
  */
 final class FieldTables {
     /** In one table, with all that it contains. A value needs much more memory than its bytes on the wire. */

@@ -6,7 +6,7 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.v1.TypedValue;
 import java.util.Map;
 
-/** The fields of the methods that clients send. {@link MethodReader} says which method has which. */
+/** The fields of the AMQP methods that clients send. {@link MethodReader} says which method has which. */
 sealed interface MethodFields {
     /** Of a method whose fields do not matter. */
     enum None implements MethodFields {

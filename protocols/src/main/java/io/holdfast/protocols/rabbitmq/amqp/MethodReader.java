@@ -2,7 +2,7 @@ package io.holdfast.protocols.rabbitmq.amqp;
 
 import io.holdfast.node.message.HeldMessage.Verdict;
 
-/** Reads the fields of methods. Neighbouring flags share an octet, with the first in the lowest bit. */
+/** Reads the fields of AMQP methods. Neighbouring flags share an octet, with the first in the lowest bit. */
 final class MethodReader {
     private MethodReader() {}
 

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a channel what has become of its messages: confirms, returns and errors. One frame confirms all of the oldest messages that are
+ * Sends an AMQP channel the outcomes of its messages: confirms, returns and errors. One frame confirms all of the oldest messages that are
  * stored. Later ones are confirmed singly, so that a slow queue does not delay the others. On the event loop.
  */
 final class PublisherConfirms {

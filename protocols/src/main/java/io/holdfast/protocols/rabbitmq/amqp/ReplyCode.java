@@ -1,6 +1,6 @@
 package io.holdfast.protocols.rabbitmq.amqp;
 
-/** Why a message comes back, or a channel or a connection closes. The text of a reply begins with the name. */
+/** The AMQP codes for a returned message, and for a closed channel or connection. The text of a reply begins with the name. */
 enum ReplyCode {
     NO_ROUTE(312),
     CONNECTION_FORCED(320),

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the commands that wait in the channels of one connection. While they are few, other channels and heartbeats get through. Above the
- * limit the node stops reading, and tells the client if that lasts. On the event loop.
+ * Counts the commands that wait in the channels of one AMQP connection. While they are few, other channels and heartbeats get through. Above
+ * the limit the node stops reading, and tells the client if that lasts. On the event loop.
  */
 final class WaitingCommands {
     static final int BYTES_MAX = 1 << 20;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 
-/** Reads the fields of one frame, and never beyond its end. What it returns does not refer to the buffer. */
+/** Reads the fields of one AMQP frame, and never beyond its end. What it returns does not refer to the buffer. */
 final class WireReader {
     /** The memory of a value in a table, which can have a single byte on the wire. */
     static final int VALUE_BYTES = 64;

@@ -23,7 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Opens the sessions of all protocols that use exchanges and declared queues. A node has one broker. It stores nothing itself. Any thread. */
+/**
+ * Opens the sessions of AMQP and STOMP, which use exchanges and declared queues. A node has one broker. It stores nothing itself. Any thread.
+ */
 public final class Broker implements BrokerSession.Opener, AutoCloseable {
     private static final long PERIOD_MS = 5_000;
 

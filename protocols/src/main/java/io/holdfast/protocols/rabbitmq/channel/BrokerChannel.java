@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes and consumes for a {@link BrokerSession}, under the same rules for threads and failures. */
+/** A channel of AMQP or STOMP. It publishes and consumes for a {@link BrokerSession}, under the same rules for threads and failures. */
 public interface BrokerChannel {
     /** As the reply address of a message, it stands for the consumer that this channel has on the queue of this name. */
     String DIRECT_REPLY = "amq.rabbitmq.reply-to";

@@ -10,7 +10,7 @@ import io.holdfast.protocols.rabbitmq.exchange.Topology;
 import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
 import java.util.function.Supplier;
 
-/** What all publishers of a node share. */
+/** The services that all AMQP and STOMP publishers of a node share. */
 record BrokerContext(
         NodeContext node,
         Topology topology,

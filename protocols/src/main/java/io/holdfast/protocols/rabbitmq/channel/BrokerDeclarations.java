@@ -8,9 +8,9 @@ import io.holdfast.v1.QueueDeclaration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes the exchanges, queues and bindings of a session's namespace; the field {@code namespace} of arguments is ignored. When a future
- * completes, each reachable node routes by the change. To declare what exists with the same settings, or to delete what does not exist,
- * is no error.
+ * Changes the exchanges, queues and bindings of an AMQP or STOMP session's namespace; the field {@code namespace} of arguments is ignored.
+ * When a future completes, each reachable node routes by the change. To declare what exists with the same settings, or to delete what does
+ * not exist, is no error.
  */
 public interface BrokerDeclarations {
     /** A queue whose name has this prefix, and then a hyphen or a colon, belongs to the user who declares it. */

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
 
-/** What a node counts of the messages that pass its exchanges. */
+/** The metrics of the messages that pass the AMQP exchanges of a node. */
 final class BrokerMetrics {
     final Counter commits;
     final Counter failedCommits;

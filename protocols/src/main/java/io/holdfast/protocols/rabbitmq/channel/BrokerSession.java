@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What one connection does with the exchanges and queues of one namespace. Each call checks permissions and limits. Futures complete on
- * any thread, and fail with a {@code Refusal} whose text is for the client. One thread at a time calls; no method blocks.
+ * The operations of one AMQP or STOMP connection on the exchanges and queues of a namespace. Each call checks permissions and limits. Futures
+ * complete on any thread, and fail with a {@code Refusal} whose text is for the client. One thread at a time calls; no method blocks.
  */
 public interface BrokerSession {
     BrokerDeclarations declarations();

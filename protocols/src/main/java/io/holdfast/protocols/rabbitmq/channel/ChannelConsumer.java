@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** One consumer of a channel, between its queue and its gateway. It can end the consumer on behalf of the node. Any thread. */
+/** One consumer of an AMQP or STOMP channel, between its queue and its gateway. It can end the consumer on behalf of the node. Any thread. */
 final class ChannelConsumer implements MessageReceiver, QueueConsumer {
     private final SourceQueue source;
     private final HeldMessages held;

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consuming half of a {@link BrokerChannel}, for queues of both kinds. It applies the limits of the user, and knows what the
+ * Manages the consumers of an AMQP or STOMP channel, for logged and temporary queues. It applies the limits of the user, and knows what the
  * channel holds. Any thread; no method blocks.
  */
 final class ChannelConsumers implements OpenCall {

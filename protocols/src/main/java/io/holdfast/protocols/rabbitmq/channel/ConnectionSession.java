@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The channels and the exclusive queues of one connection. */
+/** The channels and the exclusive queues of one AMQP or STOMP connection. */
 final class ConnectionSession implements BrokerSession, OpenCall {
     /** Without a majority, no queue can be deleted. The deletion goes on after this time. */
     private static final long DELETION_SECONDS_MAX = 5;

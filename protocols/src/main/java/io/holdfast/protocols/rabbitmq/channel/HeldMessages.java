@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The messages that one channel holds, from queues of both kinds. Any thread. */
+/** The unacknowledged messages of one AMQP or STOMP channel. Any thread. */
 final class HeldMessages {
     /** As a timeout: none. */
     static final long FOREVER = Long.MAX_VALUE;

@@ -9,8 +9,8 @@ import io.holdfast.node.subject.live.LiveTap;
 import java.util.List;
 
 /**
- * Stands in for the {@link LogRelay} below feature level 3, where a partition cannot store what it has relayed. It takes the records that
- * live subscribers get from the log to the bound queues, at most once.
+ * Replaces the {@link LogRelay} below feature level 3, where a partition cannot store what it has relayed. It takes the records that live
+ * subscribers get from the log to the bound AMQP queues, at most once.
  */
 final class LiveRelay implements LiveTap {
     private final BrokerContext parts;

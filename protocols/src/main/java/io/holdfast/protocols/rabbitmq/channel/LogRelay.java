@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes records from the log to the queues that are bound to their subjects, at least once. These are the records whose publishers know no
- * queues: writes to a topic that lists subjects, scheduled records, and what the outboxes of MQTT sessions store. Each partition that this
+ * Takes records from the log to the AMQP queues that are bound to their subjects, at least once. These are the records whose publishers know
+ * no queues: writes to a topic that lists subjects, scheduled records, and what the outboxes of MQTT sessions store. Each partition that this
  * node leads has a {@link PartitionRelay}. Any thread.
  */
 final class LogRelay implements AutoCloseable {

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A routed message, in the form that one of its destinations takes. */
+/** A routed AMQP or STOMP message, in the form that one of its destinations takes. */
 sealed interface MessageCopy {
     /** Whether it goes to whoever has subscribed to its subject, so that nobody may ever take it. */
     default boolean isForUnknownReaders() {

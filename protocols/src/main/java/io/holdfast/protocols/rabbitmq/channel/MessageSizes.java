@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.channel;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.record.LogRecord;
 
-/** Estimates the heap that a message occupies. */
+/** Estimates the heap that an AMQP or STOMP message occupies. */
 final class MessageSizes {
     /** About the heap that the objects of a message, and of each header, take. */
     private static final int MESSAGE_BYTES = 512;

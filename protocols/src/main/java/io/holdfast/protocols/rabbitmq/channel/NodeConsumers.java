@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The consuming channels of this node. It checks their timeouts, and registers them as open calls. Any thread. */
+/** The AMQP and STOMP channels of this node that consume. It checks their timeouts, and registers them as open calls. Any thread. */
 public final class NodeConsumers implements AutoCloseable {
     private static final long TIMEOUTS_MS = 1_000;
 

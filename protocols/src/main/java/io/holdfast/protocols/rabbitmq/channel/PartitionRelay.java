@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Relays the records of one partition to the bound queues, during one term as its leader. One cursor serves all queues. A queue that is full
- * or does not answer gets a cursor of its own until it has caught up, so that the others go on. The partition stores only the lowest offset,
- * and the next leader begins there. Any thread; the work runs on the executor, one task at a time.
+ * Relays the records of one partition to the bound AMQP queues, during one term as its leader. One cursor serves all queues. A queue that is
+ * full or does not answer gets a cursor of its own until it has caught up, so that the others go on. The partition stores only the lowest
+ * offset, and the next leader begins there. Any thread; the work runs on the executor, one task at a time.
  */
 final class PartitionRelay {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRelay.class);

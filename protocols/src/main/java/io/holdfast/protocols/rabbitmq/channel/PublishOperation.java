@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The call PublishToExchange. Any thread. */
+/** Publishes to an AMQP exchange for the API call {@code PublishToExchange}. Any thread. */
 final class PublishOperation implements Operation<PublishToExchangeRequest, PublishToExchangeResponse> {
     private static final List<String> LABELS =
             Arrays.stream(MessageProperty.values()).map(MessageProperty::label).toList();

@@ -6,7 +6,7 @@ import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues.Added;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PublishResult;
 
-/** What became of a {@link MessageCopy}. A message has the last fate, in this order, that one of its copies has. */
+/** The outcome of an AMQP or STOMP publish, from lowest to highest. A message has the highest outcome of its copies. */
 enum PublishOutcome {
     /** Its queue was deleted meanwhile, or it had no subscriber. */
     GONE(Published.UNROUTED),

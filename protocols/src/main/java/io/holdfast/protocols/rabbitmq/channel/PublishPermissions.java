@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What one channel may publish. It remembers recent permissions until the metadata change, or the router's period ends. One thread at a time. */
+/**
+ * Checks where one AMQP or STOMP channel may publish. It remembers recent permissions until the metadata change, or the router's period ends.
+ * One thread at a time.
+ */
 final class PublishPermissions {
     private static final String CALL = "PublishToExchange";
     private static final int REMEMBERED_MAX = 256;

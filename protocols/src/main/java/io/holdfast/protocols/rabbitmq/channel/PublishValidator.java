@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the messages of one client, and decides which copies each gets. One message at a time. */
+/** Checks the messages of one AMQP or STOMP client, and decides which copies each gets. One message at a time. */
 final class PublishValidator {
     private final BrokerContext parts;
     private final String namespace;

@@ -6,7 +6,10 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** The routing keys of the default exchange that name an inbox among the subjects, not a queue. So a direct reply finds its node as a live message. */
+/**
+ * The routing keys of AMQP's default exchange that name an inbox among the subjects, not a queue. So a direct reply finds its node as a live
+ * message.
+ */
 final class ReplyAddresses {
     private static final String PREFIX = BrokerChannel.DIRECT_REPLY + ".";
     private static final String INBOXES = Subject.INBOX + ".";

@@ -21,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The consumer of a channel's direct replies. It gets each at most once, and ends with an error if it is too slow for one. Any thread. */
+/**
+ * The consumer of an AMQP or STOMP channel's direct replies. It gets each at most once, and ends with an error if it is too slow for one. Any
+ * thread.
+ */
 final class ReplyConsumer implements LiveReceiver, QueueConsumer {
     /** About the heap that the objects of a reply take. */
     private static final int OVERHEAD_BYTES = 256;

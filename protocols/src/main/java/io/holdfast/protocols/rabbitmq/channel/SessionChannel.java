@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the publishing and the consuming half of a channel. Direct replies and commits need both. */
+/** Combines the publisher and the consumers of an AMQP or STOMP channel. Direct replies and commits need both. */
 final class SessionChannel implements BrokerChannel {
     private final BrokerContext parts;
     private final ChannelPublisher publisher;

@@ -13,7 +13,7 @@ import io.holdfast.v1.QueueStatus;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** What gateways see of a {@link TopologySession}. To them, the address of a direct reply is a queue too. */
+/** Adapts a {@link TopologySession} for the AMQP and STOMP gateways. To them, the address of a direct reply is a queue too. */
 final class SessionDeclarations implements BrokerDeclarations {
     private final TopologySession session;
     private final LiveBus bus;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that a channel takes messages from.
+ * A queue that an AMQP or STOMP channel takes messages from.
  *
  * @param timeout how long a message may be held; null for no limit
  */

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Routes the messages of subjects through {@code amq.topic}, and makes the copies for its queues. Any thread. */
+/** Routes the messages of subjects through {@code amq.topic}, and makes the copies for its AMQP queues. Any thread. */
 final class SubjectRoutes {
     private final ClusterState state;
     private final CopyRouter copies;

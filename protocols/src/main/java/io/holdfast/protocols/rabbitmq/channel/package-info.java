@@ -1,4 +1,4 @@
-/** What one connection does with exchanges and declared queues, for all protocols. */
+/** The sessions and channels through which AMQP and STOMP publish and consume. */
 @NullMarked
 package io.holdfast.protocols.rabbitmq.channel;
 

@@ -20,8 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which declarations are valid, and which are equivalent, by RabbitMQ's rules. Each check throws a {@link Refusal}. Arguments that RabbitMQ
- * ignores are not stored: an older node would refuse them, and a later version could give them an effect.
+ * Decides which declarations are valid, and which are equivalent, by RabbitMQ's rules. Each check throws a {@link Refusal}. Arguments that
+ * RabbitMQ ignores are not stored: an older node would refuse them, and a later version could give them an effect.
  */
 final class DeclarationRules {
     private static final String RESERVED = "amq.";

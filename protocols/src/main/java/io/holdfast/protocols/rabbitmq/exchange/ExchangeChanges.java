@@ -28,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Declares and deletes exchanges and bindings for all protocols, with the permissions that each step needs. Methods throw or fail with a
- * {@link Refusal}. Any thread; no method blocks.
+ * Declares and deletes exchanges and bindings for AMQP, STOMP and the API, with the permissions that each step needs. Methods throw or fail
+ * with a {@link Refusal}. Any thread; no method blocks.
  */
 final class ExchangeChanges {
     private final AccessControl access;

@@ -38,7 +38,7 @@ import io.holdfast.v1.UnbindRequest;
 import io.holdfast.v1.UnbindResponse;
 import java.util.concurrent.CompletableFuture;
 
-/** The operations of ExchangeService. They only translate: connections of other protocols follow the same rules. Any thread. */
+/** The operations of ExchangeService. They only translate: AMQP and STOMP connections follow the same rules. Any thread. */
 final class ExchangeOperations {
     private final Headers headers;
     private final NamespaceChanges namespaces;

@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Lets connections and the API change the {@link Topology}, and ends the queues whose life is over. Any thread. */
+/** Lets AMQP, STOMP and the API change the {@link Topology}, and deletes queues at the end of their lifetime. Any thread. */
 public final class ExchangeServices implements AutoCloseable {
     private final NodeContext node;
     private final Topology topology;

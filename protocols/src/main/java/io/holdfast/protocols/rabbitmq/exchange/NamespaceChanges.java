@@ -16,7 +16,10 @@ import io.holdfast.v1.DeclaredQueue;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Creates and deletes namespaces. Methods throw or fail with a {@link Refusal}. Any thread; no method blocks. */
+/**
+ * Creates and deletes namespaces, the virtual hosts of AMQP and STOMP. Methods throw or fail with a {@link Refusal}. Any thread; no method
+ * blocks.
+ */
 final class NamespaceChanges {
     /** The deletion of each topic copies the list of topics, and the metadata group does nothing else meanwhile. */
     private static final int LOGGED_AT_ONCE_MAX = 100;

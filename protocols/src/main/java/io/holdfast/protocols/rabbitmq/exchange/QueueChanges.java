@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Declares, purges and deletes queues for all protocols, with the permissions that each step needs. Methods throw or fail with a {@link
- * Refusal}. Any thread; no method blocks.
+ * Declares, purges and deletes queues for AMQP, STOMP and the API, with the permissions that each step needs. Methods throw or fail with a
+ * {@link Refusal}. Any thread; no method blocks.
  */
 final class QueueChanges {
     private static final int GENERATED_BYTES = 12;

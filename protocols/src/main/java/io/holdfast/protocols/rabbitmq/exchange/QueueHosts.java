@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Knows whether the process and the connection of a temporary queue still exist, and who may use it. In memory only. Any thread. */
+/**
+ * Knows whether the process and the connection of a temporary AMQP or STOMP queue still exist, and who may use it. In memory only. Any
+ * thread.
+ */
 final class QueueHosts {
     /** Stands for the connection of a call of the API. It owns no queue, but it can see, purge and delete those of others. */
     static final long OPERATOR = 0;

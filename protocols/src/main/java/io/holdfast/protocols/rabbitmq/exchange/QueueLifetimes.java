@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /**
- * Ends the queues that nothing else ends: temporary ones whose connection, process or node is gone, and logged ones with {@code x-expires}.
+ * Deletes abandoned AMQP and STOMP queues: temporary ones whose connection, process or node is gone, and logged ones with {@code x-expires}.
  * Each node looks after its own temporary queues. The leader of the metadata group does the rest. All that it knows comes from the rows, so a
  * crash loses nothing. Any thread.
  */

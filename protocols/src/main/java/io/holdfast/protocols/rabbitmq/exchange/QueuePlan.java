@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what one declaration of a queue has to do. See {@link TopologyChanges}. Immutable. */
+/** Plans the changes of the metadata that declare one AMQP or STOMP queue. See {@link TopologyChanges}. Immutable. */
 final class QueuePlan implements Function<MetadataImage, TopologyStep<DeclaredQueue>> {
     static final String CALL = "DeclareQueue";
 

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's view of the namespaces. It checks no permissions. Names of namespaces are as {@code DeclaredNames.namespace} returns them. Any
- * thread; no method blocks.
+ * This node's view of the exchanges, queues and bindings of AMQP and STOMP. It checks no permissions. Names of namespaces are as
+ * {@code DeclaredNames.namespace} returns them. Any thread; no method blocks.
  */
 public final class Topology implements AutoCloseable {
     private final NodeContext node;

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Takes the metadata to the state that a request wants. A plan decides the next {@link TopologyStep} from an image. The metadata group checks each
- * command again, so this node's image is good enough to send one. Only the current metadata can tell that nothing is to do, or that the
- * request is impossible. Any thread; does not block.
+ * Changes the AMQP declarations in the metadata, step by step, until they match a request. A plan decides the next {@link TopologyStep} from
+ * an image. The metadata group checks each command again, so this node's image is good enough to send one. Only the current metadata can tell
+ * that nothing is to do, or that the request is impossible. Any thread; does not block.
  */
 final class TopologyChanges {
     /** A node that does not answer delays a change no longer, unless it may still route messages without it. */

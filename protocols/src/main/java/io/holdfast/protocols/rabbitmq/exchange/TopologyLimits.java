@@ -17,7 +17,7 @@ import io.holdfast.v1.TypedValue;
 import java.util.Collection;
 import java.util.Map;
 
-/** How large and how many the rows of namespaces can be. Each method throws a {@link Refusal}. Concurrent requests can pass a count by a few. */
+/** Limits the size and the number of AMQP declarations. Each method throws a {@link Refusal}. Concurrent requests can pass a count by a few. */
 final class TopologyLimits {
     static final int NAME_BYTES_MAX = 255;
     static final int NAMESPACES_MAX = 1_000;

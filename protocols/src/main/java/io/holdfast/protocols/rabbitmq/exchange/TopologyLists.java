@@ -43,8 +43,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The lists of ExchangeService. They show what the caller may describe, and are empty below feature level 2. A page begins at the key in its
- * token, without visiting earlier rows. Any thread.
+ * Lists AMQP declarations for {@code ExchangeService}. The lists show what the caller may describe, and are empty below feature level 2. A
+ * page begins at the key in its token, without visiting earlier rows. Any thread.
  */
 final class TopologyLists {
     private static final int COUNTED_MAX = 100;

@@ -15,7 +15,7 @@ import io.holdfast.v1.QueueDeclaration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds rows by their names, or throws the {@link Refusal} for the client. */
+/** Finds the declarations of AMQP and STOMP by name, or throws the {@link Refusal} for the client. */
 public final class TopologyLookups {
     private static final String GROUP_SEPARATOR = "::";
     /** Keeps the ids of groups apart from those of declared queues, which are Raft indexes. */

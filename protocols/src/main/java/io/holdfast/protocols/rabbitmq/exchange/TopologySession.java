@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What one connection does with the declarations of one namespace. It owns the connection's exclusive queues. Each call checks the
- * permissions, and fails its future instead of throwing. Any thread; no method blocks.
+ * Declares and deletes exchanges, queues and bindings for one AMQP or STOMP connection. It owns the connection's exclusive queues. Each call
+ * checks the permissions, and fails its future instead of throwing. Any thread; no method blocks.
  */
 public final class TopologySession {
     private final ExchangeChanges exchanges;

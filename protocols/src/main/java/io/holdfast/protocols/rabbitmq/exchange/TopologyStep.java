@@ -4,7 +4,7 @@ import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.TopologyCommand;
 import java.util.function.Function;
 
-/** What a request has to do next, decided from one image of the metadata. See {@link TopologyChanges}. */
+/** The next step of a change to AMQP declarations, decided from one image of the metadata. See {@link TopologyChanges}. */
 sealed interface TopologyStep<T> {
     /** The metadata are as the request wants them. */
     record Done<T>(T result) implements TopologyStep<T> {}

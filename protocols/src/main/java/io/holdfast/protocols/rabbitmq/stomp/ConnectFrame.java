@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks for with CONNECT.
+ * The headers of STOMP's CONNECT frame.
  *
  * @param authorization as in HTTP; null if the client has sent no credentials
  * @param host the name of a namespace, or of the machine that the client has connected to

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a client that the node is alive, and notices when the client is not. On the event loop. */
+/** Shows a STOMP client that the node is alive, and notices when the client is not. On the event loop. */
 final class HeartBeats {
     private static final int INTERVAL_MS_MIN = 1_000;
     /** So many whole intervals without a byte end the connection. */

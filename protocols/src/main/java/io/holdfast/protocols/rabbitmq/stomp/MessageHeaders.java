@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Translates between the headers of frames, and the properties and headers of messages. */
+/** Translates between the headers of STOMP frames, and the properties and headers of messages. */
 final class MessageHeaders {
     private static final int SHORT_BYTES_MAX = 255;
     private static final int PRIORITY_MAX = 255;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Declares the queues of {@code /queue/} destinations for one connection, and remembers them. On the event loop. */
+/** Declares the queues of {@code /queue/} destinations for one STOMP connection, and remembers them. On the event loop. */
 final class NamedQueues {
     private static final int REMEMBERED_MAX = 1_024;
 

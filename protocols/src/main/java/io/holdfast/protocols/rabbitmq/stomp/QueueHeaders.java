@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from the headers of a frame which queue to declare. Each method throws a {@link StompError} for an invalid header. */
+/** Reads from the headers of a STOMP frame which queue to declare. Each method throws a {@link StompError} for an invalid header. */
 final class QueueHeaders {
     /** A queue for replies. It ends with its connection. */
     static final QueueDeclaration PRIVATE =

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the frames of one client, logs it in, and gives the further frames to its session. On the event loop. */
+/** Reads the frames of one STOMP client, logs it in, and gives the further frames to its session. On the event loop. */
 final class StompConnection implements CommandConnection.Protocol {
     static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(30);
 

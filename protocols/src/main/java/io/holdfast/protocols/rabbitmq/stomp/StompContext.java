@@ -6,7 +6,10 @@ import io.holdfast.protocols.rabbitmq.channel.BrokerChannel;
 import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations;
 import java.util.concurrent.Executor;
 
-/** What all parts of a session work with. As an executor, it runs tasks on the event loop, unless the connection has closed. */
+/**
+ * The state that the handlers of one STOMP connection share. As an executor, it runs tasks on the event loop, unless the connection has
+ * closed.
+ */
 record StompContext(
         CommandConnection connection,
         StompReplyQueue answers,

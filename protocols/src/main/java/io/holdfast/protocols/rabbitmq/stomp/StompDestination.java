@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * What the header {@code destination} means.
+ * The parsed header {@code destination} of a STOMP frame.
  *
  * @param text as the client has written it
  * @param exchange empty for a queue

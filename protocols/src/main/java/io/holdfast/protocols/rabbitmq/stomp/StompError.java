@@ -9,8 +9,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of an ERROR frame. Its title is the one that RabbitMQ gives. As there, the connection survives a frame that is merely wrong,
- * and ends after one that cannot be read or that the broker refuses.
+ * The content of a STOMP ERROR frame. Its title is the one that RabbitMQ gives. As there, the connection survives a frame that is merely
+ * wrong, and ends after one that cannot be read or that the broker refuses.
  */
 final class StompError extends RuntimeException {
     private static final long serialVersionUID = 1L;

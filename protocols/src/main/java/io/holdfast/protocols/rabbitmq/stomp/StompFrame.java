@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame that a client has sent. A method throws a {@link StompError} if the header has another form than it expects.
+ * A frame that a STOMP client has sent. A method throws a {@link StompError} if the header has another form than it expects.
  *
  * @param headers in their order; of those with the same name only the first
  */

@@ -7,7 +7,7 @@ import io.holdfast.node.gateway.OutgoingBytes;
 import java.util.Arrays;
 import java.util.List;
 
-/** Writes one frame for a client. No name and no value can end its line or the frame, even in a version that has no escapes. */
+/** Writes one frame for a STOMP client. No name and no value can end its line or the frame, even in a version that has no escapes. */
 final class StompFrameWriter {
     /** A line feed follows the frame, as in RabbitMQ and ActiveMQ. Some clients wait for it. */
     private static final ByteString END = ByteString.copyFromUtf8("\0\n");

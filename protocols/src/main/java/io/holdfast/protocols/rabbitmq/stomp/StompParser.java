@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the frames of one client. It looks at each byte once, however the bytes arrive. One thread at a time.
+ * Reads the frames of one STOMP client. It looks at each byte once, however the bytes arrive. One thread at a time.
  *
  * <pre>
  * COMMAND LF   (name:value LF)*   LF   body NUL

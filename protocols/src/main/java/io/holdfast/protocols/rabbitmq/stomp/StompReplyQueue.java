@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the RECEIPT and ERROR frames of one connection, in the order of the frames that they answer, and ends the connection after the last
- * one. On the event loop.
+ * Sends the RECEIPT and ERROR frames of one STOMP connection, in the order of the frames that they answer, and ends the connection after the
+ * last one. On the event loop.
  */
 final class StompReplyQueue {
     static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the frames of a client that has connected, one after the other. While the broker declares, subscribes or commits, the connection
- * reads nothing. It does not wait for messages to be stored. On the event loop.
+ * Handles the frames of a STOMP client that has connected, one after the other. While the broker declares, subscribes or commits, the
+ * connection reads nothing. It does not wait for messages to be stored. On the event loop.
  */
 final class StompSession {
     private final StompContext peer;

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the messages of one queue as MESSAGE frames. On the event loop, except for the methods of {@link MessageReceiver}. */
+/** Sends the messages of one queue as STOMP's MESSAGE frames. On the event loop, except for the methods of {@link MessageReceiver}. */
 final class StompSubscription implements MessageReceiver {
     final SubscribeHeaders asked;
     final String queue;

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one connection, and its queues for replies. On the event loop. */
+/** The subscriptions of one STOMP connection, and its queues for replies. On the event loop. */
 final class StompSubscriptions {
     static final int COUNT_MAX = 10_000;
 

@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what the open transactions of one connection send and settle. The broker sees nothing before COMMIT. On the event loop. */
+/** Collects what the open transactions of one STOMP connection send and settle. The broker sees nothing before COMMIT. On the event loop. */
 final class StompTransactions {
     static final int OPEN_MAX = 64;
     static final int BYTES_MAX = 32 << 20;

@@ -4,7 +4,7 @@ import com.google.common.base.Splitter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The versions of the protocol, the oldest first. */
+/** The versions of STOMP, the oldest first. */
 enum StompVersion {
     V1_0("1.0"),
     V1_1("1.1"),

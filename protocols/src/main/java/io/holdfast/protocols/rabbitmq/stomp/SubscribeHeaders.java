@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client wants the messages of a subscription.
+ * The options in the headers of STOMP's SUBSCRIBE frame.
  *
  * @param id null if the client has given none, as version 1.0 allows
  */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers the messages that one connection delivers, and keeps those that wait for ACK or NACK. They outlive their subscription. */
+/** Numbers the messages that one STOMP connection delivers, and keeps those that wait for ACK or NACK. They outlive their subscription. */
 final class UnackedMessages {
     private final String idPrefix;
     private final Map<Long, Entry> entries = new HashMap<>();

@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 import io.holdfast.node.message.Credit;
 import java.util.List;
 
-/** All credits of one consumer, as one. Any thread. */
+/** Combines all prefetch limits of one AMQP or STOMP consumer. Any thread. */
 final class CombinedCredit {
     private final List<Credit> all;
     private final Runnable whenFree;

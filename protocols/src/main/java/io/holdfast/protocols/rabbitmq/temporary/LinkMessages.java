@@ -8,7 +8,7 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 
-/** Converts messages and verdicts for the links between nodes. */
+/** Converts AMQP and STOMP messages and their settlements for the links between nodes. */
 final class LinkMessages {
     private static final MessageProperty[] PROPERTIES = MessageProperty.values();
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The temporary queues of this node. Each exists from its first use until its declaration is gone. Any thread. */
+/** The temporary AMQP and STOMP queues of this node. Each exists from its first use until its declaration is gone. Any thread. */
 final class LocalTemporaryQueues implements AutoCloseable {
     private final QueueRows rows;
     private final QueueContext surroundings;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One temporary queue, on this node or behind a link. Any thread; the calls of one thread take effect in their order. Futures fail with
- * QUEUE_NOT_FOUND when the queue has ended.
+ * One temporary AMQP or STOMP queue, on this node or behind a link. Any thread; the calls of one thread take effect in their order. Futures
+ * fail with QUEUE_NOT_FOUND when the queue has ended.
  */
 interface QueueAccess {
     /** False if the queue has reached a limit of its declaration. Fails with OVERLOADED if no memory is left. */

@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The time of temporary queues, in nanoseconds since the start of the clock. Any thread. */
+/** The time of temporary AMQP and STOMP queues, in nanoseconds since the start of the clock. Any thread. */
 interface QueueClock {
     long now();
 

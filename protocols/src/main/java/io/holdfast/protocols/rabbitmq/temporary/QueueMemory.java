@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the heap of all messages in the temporary queues of a node: ready, held, delayed and dead ones. A large message counts in each of
- * its queues, but once for the node. Any thread.
+ * Counts the heap of all messages in the temporary AMQP and STOMP queues of a node: ready, held, delayed and dead ones. A large message
+ * counts in each of its queues, but once for the node. Any thread.
  *
  * <p>The last eighth of the node's memory is a reserve. Small queues can use half of it, and almost empty ones three quarters. A tenant, which
  * is a user in a namespace, can use it while it has less than remains free.

@@ -4,7 +4,7 @@ import io.holdfast.v1.DeclaredQueue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What temporary queues need of the declarations in the metadata. Any thread. */
+/** Gives temporary AMQP and STOMP queues their declarations from the metadata. Any thread. */
 interface QueueRows {
     /** Null unless it is a temporary queue of this process. */
     @Nullable

@@ -4,8 +4,8 @@ import io.holdfast.consensus.Refusal;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a consumer tells its queue. The queue offers messages as long as the consumer has room, and the consumer says how many it has
- * taken. The queue can take the others back, as if it had never offered them. One thread at a time.
+ * The calls of an AMQP or STOMP consumer to its temporary queue. The queue offers messages as long as the consumer has room, and the consumer
+ * says how many it has taken. The queue can take the others back, as if it had never offered them. One thread at a time.
  */
 interface QueueSubscription {
     /**

@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** The one timer of a queue. It can ring too early, so its task sets it again. Any thread. */
+/** The timer of a temporary AMQP or STOMP queue. It can fire too early, so its task sets it again. Any thread. */
 final class QueueTimer {
     private final QueueClock clock;
     private final Runnable task;

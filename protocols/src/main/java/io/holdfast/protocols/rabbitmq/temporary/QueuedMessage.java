@@ -7,7 +7,7 @@ import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.v1.TypedValue;
 import java.util.Map;
 
-/** A message in a temporary queue. The lock of the queue guards it. Times are those of {@link QueueClock}. */
+/** A message in a temporary AMQP or STOMP queue. The lock of the queue guards it. Times are those of {@link QueueClock}. */
 final class QueuedMessage {
     static final long NEVER = Long.MAX_VALUE;
 

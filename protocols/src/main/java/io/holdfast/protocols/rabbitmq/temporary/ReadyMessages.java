@@ -5,7 +5,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of a temporary queue that wait for a consumer. One that comes back finds its old place. The queue's lock guards them. */
+/**
+ * The messages of a temporary AMQP or STOMP queue that wait for a consumer. One that comes back finds its old place. The queue's lock guards
+ * them.
+ */
 final class ReadyMessages {
     static final Comparator<QueuedMessage> BY_DEADLINE = (one, other) -> one.deadline == other.deadline
             ? Long.compare(one.number, other.number)

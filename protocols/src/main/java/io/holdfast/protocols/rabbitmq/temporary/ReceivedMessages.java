@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The {@link SentMessages} of the other end of a link. Any thread. */
+/** Keeps the large AMQP and STOMP messages that the other end of a link has sent once for several uses: see {@link SentMessages}. Any thread. */
 final class ReceivedMessages {
     private final Map<Long, BrokerMessage> byNumber = new ConcurrentHashMap<>();
 

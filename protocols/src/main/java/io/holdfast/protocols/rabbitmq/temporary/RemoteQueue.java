@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A temporary queue of another node, through the link to that node. */
+/** A temporary AMQP or STOMP queue of another node, through the link to that node. */
 final class RemoteQueue implements QueueAccess {
     private final RemoteQueueClient link;
     private final TemporaryName name;

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Lets one end of a link send a large message once for all its queues or consumers. The other end keeps it in {@link ReceivedMessages} until
- * its last use has ended. Any thread.
+ * Lets one end of a link send a large AMQP or STOMP message once for all its queues or consumers. The other end keeps it in
+ * {@link ReceivedMessages} until its last use has ended. Any thread.
  */
 final class SentMessages {
     private static final Runnable NOTHING = () -> {};

@@ -5,7 +5,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import java.util.function.LongSupplier;
 
-/** The metrics of temporary queues. */
+/** The metrics of temporary AMQP and STOMP queues. */
 final class TemporaryMetrics {
     private static final String PREFIX = "holdfast.temporary.";
 

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All temporary queues of the cluster, for the connections of this node. It keeps the messages of those that were declared here, from the
- * moment their rows appear until they go. Nothing survives the process. Any thread; no method blocks, and the calls of one thread for one
- * queue take effect in their order.
+ * All temporary AMQP and STOMP queues of the cluster, for the connections of this node. It keeps the messages of those that were declared
+ * here, from the moment their rows appear until they go. Nothing survives the process. Any thread; no method blocks, and the calls of one
+ * thread for one queue take effect in their order.
  */
 public final class TemporaryQueues implements QueueReader, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TemporaryQueues.class);

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The declarations of this process's temporary queues, in the node's metadata. */
+/** The declarations of this process's temporary AMQP and STOMP queues, in the node's metadata. */
 record TopologyRows(NodeContext node, Topology topology) implements QueueRows {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 

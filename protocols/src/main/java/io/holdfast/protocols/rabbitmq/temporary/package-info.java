@@ -1,4 +1,4 @@
-/** Queues whose messages are in the memory of one node, and the way to them from other nodes. */
+/** AMQP and STOMP queues whose messages are in the memory of one node, and their use from other nodes. */
 @NullMarked
 package io.holdfast.protocols.rabbitmq.temporary;
 

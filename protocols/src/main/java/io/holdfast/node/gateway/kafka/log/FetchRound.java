@@ -19,7 +19,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over the partitions of a fetch. It owns the memory of the records until {@link #response} passes it on, or {@link #discard}
+ * One pass over the partitions of a Kafka fetch. It owns the memory of the records until {@link #response} passes it on, or {@link #discard}
  * frees it. One thread at a time.
  */
 final class FetchRound {

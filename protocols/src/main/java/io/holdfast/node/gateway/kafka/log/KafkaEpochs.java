@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 
-/** Tells consumers where a leader epoch ends: with the log, since a topic has only one. Any thread. */
+/** Tells Kafka's consumers where a leader epoch ends: with the log, since a topic has only one. Any thread. */
 public final class KafkaEpochs {
     private final LedPartitions partitions;
 

@@ -8,8 +8,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Aborted records leave a gap, which can be at the end of a log. Some programs read until their position is the end, and must not wait for
- * ever there.
+ * The end of a log that a Kafka client gets. Aborted records leave a gap, which can be at the end of a log. Some programs read until their
+ * position is the end, and must not wait for ever there.
  */
 enum LogEnd {
     /** The client gets the true end, and a marker that takes it over the gap. */

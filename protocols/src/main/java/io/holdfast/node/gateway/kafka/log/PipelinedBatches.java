@@ -15,7 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * The batches that idempotent producers send over one connection without waiting for results. Consecutive batches of a partition are a run.
+ * The batches that idempotent Kafka producers send over one connection without waiting for results. Consecutive batches of a partition are a
+ * run.
  *
  * <ul>
  *   <li>After a temporary refusal, the rest of the run gets the same one, and the producer repeats all of it. If a producer heard of a gap

@@ -42,7 +42,9 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.jspecify.annotations.Nullable;
 
-/** What transactional producers ask of their coordinator, as calls of TransactionService. Any node takes each of them. Any thread. */
+/**
+ * Translates the requests of Kafka's transactional producers to calls of {@code TransactionService}. Any node takes each of them. Any thread.
+ */
 public final class KafkaTransactions {
     /** KIP-890: producers announce no partitions, and get a new epoch after each transaction. */
     private static final short TRANSACTION_VERSION = 2;

@@ -10,7 +10,10 @@ import io.holdfast.v1.ItemError;
 import io.holdfast.v1.TransactionRef;
 import java.util.Map;
 
-/** A request of a transactional producer. Its kind, its version and its client decide how it names the transaction, and hears a refusal. */
+/**
+ * A request of a transactional Kafka producer. Its kind, its version and its client decide how it names the transaction, and which error it
+ * gets.
+ */
 public record TransactionCall(KafkaApi api, short version, ClientSoftware client) {
     /** The versions of KIP-890, from which each transaction has an epoch of its own. */
     private static final Map<KafkaApi, Integer> EPOCH_PER_TRANSACTION =

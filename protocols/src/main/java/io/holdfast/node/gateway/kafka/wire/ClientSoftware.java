@@ -1,7 +1,7 @@
 package io.holdfast.node.gateway.kafka.wire;
 
 /**
- * What a client has said about its software. Clients differ in the answers from which they recover.
+ * The software that a Kafka client reports. Clients differ in the answers from which they recover.
  *
  * @param name from ApiVersions 3 or later; empty if the client has not sent it
  */

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the responses to FindCoordinator, for groups and for transactions. */
+/** Builds the responses to Kafka's FindCoordinator, for groups and for transactions. */
 public final class FindCoordinatorResponses {
     public static final byte OF_GROUP = 0;
     public static final byte OF_TRANSACTION = 1;

@@ -4,7 +4,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Replaces error codes that the clients of an old version do not know, and would take as fatal. */
+/** Replaces Kafka's error codes that the clients of an old version do not know, and would take as fatal. */
 final class OldVersions {
     private static final short PRODUCE_KNOWS_STORAGE_ERROR = 4;
     private static final short FETCH_KNOWS_STORAGE_ERROR = 6;

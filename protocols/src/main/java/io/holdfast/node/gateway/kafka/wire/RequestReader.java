@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * Reads the fields of one request. Only records may make a request large: other fields become objects of many times their size, so their
- * number and their bytes have limits.
+ * Reads the fields of one Kafka request. Only records may make a request large: other fields become objects of many times their size, so
+ * their number and their bytes have limits.
  */
 final class RequestReader extends ByteBufferAccessor {
     static final int FIELDS_MAX = 1 << 20;

@@ -4,7 +4,7 @@ import io.holdfast.node.subject.live.LiveMessage;
 import java.util.List;
 
 /**
- * A message for one client. Deliveries that share the object {@code message} share its encoding too.
+ * A message for one MQTT client. Deliveries that share the object {@code message} share its encoding too.
  *
  * @param packetId from 1 to 65,535; 0 for {@link Qos#AT_MOST_ONCE}
  * @param isRepeated an earlier connection may have got it with this packet id

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client subscribes to.
+ * A subscription as an MQTT client requests it.
  *
  * @param name as the client wrote it, such as {@code $share/workers/jobs/#}. A subscription replaces the session's one of the same name
  * @param filters one, or two that do not overlap. A leading wildcard does not match a subject that begins with {@code $}

@@ -1,13 +1,13 @@
 package io.holdfast.protocols.mqtt.session.client;
 
-/** What a client says about a delivery. */
+/** The kinds of acknowledgement that an MQTT client sends for a delivery. */
 public enum DeliveryAck {
-    /** It has got or refused a delivery at least once. */
+    /** PUBACK: the client has got or refused a message of QoS 1. */
     ACKNOWLEDGED,
-    /** It has got a delivery exactly once, and waits for {@link SessionListener#release}. */
+    /** PUBREC: the client has got a message of QoS 2, and waits for {@link SessionListener#release}. */
     RECEIVED,
-    /** It has refused a delivery exactly once. */
+    /** PUBREC with an error: the client has refused a message of QoS 2. */
     REFUSED,
-    /** It has got {@link SessionListener#release}. */
+    /** PUBCOMP: the client has got {@link SessionListener#release}. */
     COMPLETED
 }

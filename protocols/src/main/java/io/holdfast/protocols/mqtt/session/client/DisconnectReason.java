@@ -1,6 +1,6 @@
 package io.holdfast.protocols.mqtt.session.client;
 
-/** Why the cluster ends the connection of a session. */
+/** The reasons for which the cluster ends an MQTT connection. */
 public enum DisconnectReason {
     /** Another connection has the session now. */
     TAKEN_OVER,

@@ -3,7 +3,7 @@ package io.holdfast.protocols.mqtt.session.client;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.WriteOutcome;
 
-/** Decides whether a client gives a refused request up, or must connect and send it again. */
+/** Decides whether an MQTT client gives a refused request up, or must connect and send it again. */
 public final class FinalRefusals {
     private FinalRefusals() {}
 

@@ -3,7 +3,7 @@ package io.holdfast.protocols.mqtt.session.client;
 import io.holdfast.node.subject.live.LiveMessage;
 
 /**
- * A message as a client publishes it.
+ * A message as an MQTT client publishes it.
  *
  * @param message its headers have the properties
  * @param retain it becomes the retained message of its subject; with an empty value, it deletes that message

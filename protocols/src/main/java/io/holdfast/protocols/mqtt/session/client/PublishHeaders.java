@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The headers that say how a session's client has published a record. Any record can be read. See docs/formats/messages.md. */
+/** The headers that say how an MQTT session's client has published a record. Any record can be read. See docs/formats/messages.md. */
 public final class PublishHeaders {
     /** The time at which a message without an expiry expires. */
     public static final long NEVER = Long.MAX_VALUE;

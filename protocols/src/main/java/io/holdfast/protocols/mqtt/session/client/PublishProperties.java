@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of a message, which are the headers of its record. See docs/formats/messages.md. The response topic is not among them: it
- * is the reply subject.
+ * The properties of an MQTT message, which are the headers of its record. See docs/formats/messages.md. The response topic is not among them:
+ * it is the reply subject.
  *
  * @param payloadFormat from 0 to 255; 1 says that the payload is UTF-8
  * @param expirySeconds how long the message may still wait for a subscriber; 0 for no limit

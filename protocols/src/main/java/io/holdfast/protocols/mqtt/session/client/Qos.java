@@ -1,6 +1,6 @@
 package io.holdfast.protocols.mqtt.session.client;
 
-/** How often a message arrives if connections or nodes fail. */
+/** MQTT's quality of service: how often a message arrives if connections or nodes fail. */
 public enum Qos {
     AT_MOST_ONCE(0),
     AT_LEAST_ONCE(1),

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The connection of a session. Any thread may call it, also after it has closed. No method blocks. The client gets all in the order of the calls. */
+/**
+ * The callbacks through which an MQTT session reaches its connection. Any thread may call it, also after it has closed. No method blocks. The
+ * client gets all in the order of the calls.
+ */
 public interface SessionListener {
     /** The one thread on which the connection calls its session. It also runs tasks after the connection has closed. */
     Executor thread();

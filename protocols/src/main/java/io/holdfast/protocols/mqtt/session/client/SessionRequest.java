@@ -3,7 +3,7 @@ package io.holdfast.protocols.mqtt.session.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks for when it connects.
+ * The options with which an MQTT client opens its session.
  *
  * @param clientId not empty
  * @param cleanStart ends a session that has this id, instead of resuming it

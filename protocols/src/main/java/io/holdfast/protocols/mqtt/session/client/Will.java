@@ -1,7 +1,7 @@
 package io.holdfast.protocols.mqtt.session.client;
 
 /**
- * What the cluster publishes for a client whose connection has failed. The time of the record is that of the publication.
+ * The message that the cluster publishes for an MQTT client whose connection has failed. The time of the record is that of the publication.
  *
  * @param delaySeconds the will is dropped if the client resumes its session in this time. It is published earlier if the session ends
  */

@@ -1,4 +1,4 @@
-/** What a session and its client tell each other. */
+/** The values that an MQTT session and its connection exchange. */
 @NullMarked
 package io.holdfast.protocols.mqtt.session.client;
 

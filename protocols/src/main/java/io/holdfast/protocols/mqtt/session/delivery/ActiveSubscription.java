@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One subscription of a session. Only the thread of the session changes it; publishers' threads read its volatile fields. */
+/** One subscription of an MQTT session. Only the thread of the session changes it; publishers' threads read its volatile fields. */
 final class ActiveSubscription {
     /** Those that the user may consume. */
     final List<SubjectFilter> filters = new ArrayList<>(2);

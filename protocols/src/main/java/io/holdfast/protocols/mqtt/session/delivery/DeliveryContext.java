@@ -9,7 +9,7 @@ import io.holdfast.node.subject.router.FallbackTopic;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What all sessions of a node use.
+ * The services that all MQTT sessions of a node use for delivery.
  *
  * @param missed records that retention has deleted before a session has read them
  */

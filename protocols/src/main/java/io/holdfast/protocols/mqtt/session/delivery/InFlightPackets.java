@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The deliveries that a client has not finished acknowledging, by packet id. It does not keep their content. One thread at a time. */
+/** The deliveries that an MQTT client has not finished acknowledging, by packet id. It does not keep their content. One thread at a time. */
 final class InFlightPackets {
     /** However many the client takes. */
     static final int FLIGHTS_MAX = 256;

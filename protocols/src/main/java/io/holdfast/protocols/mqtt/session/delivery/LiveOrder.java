@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the live messages of a session back until its client has got the older messages of their subjects: the retained ones, and those of the
- * log. The live copy of a stored message says where the log has it. Held messages count for the connection's backlog. Any thread.
+ * Holds the live messages of an MQTT session back until its client has got the older messages of their subjects: the retained ones, and those
+ * of the log. The live copy of a stored message says where the log has it. Held messages count for the connection's backlog. Any thread.
  */
 final class LiveOrder {
     /** With more subjects, it remembers only their partitions. */

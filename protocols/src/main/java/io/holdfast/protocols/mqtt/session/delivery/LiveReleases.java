@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Tells the {@link LiveOrder} of a session how far its client has got the other messages. Only on the thread of the session. */
+/** Tells the {@link LiveOrder} of an MQTT session how far its client has got the other messages. Only on the thread of the session. */
 final class LiveReleases {
     /** A position that passes the records of others wakes no session. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

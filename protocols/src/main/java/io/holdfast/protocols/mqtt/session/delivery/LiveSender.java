@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a session the messages that it gets at most once. It runs on the threads of their publishers. */
+/** Sends an MQTT session the messages that it gets at most once. It runs on the threads of their publishers. */
 final class LiveSender {
     private final SessionConnection client;
     private final SubscriptionTable table;

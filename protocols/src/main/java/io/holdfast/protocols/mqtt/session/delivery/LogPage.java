@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages for one session in a part of a partition.
+ * The messages for one MQTT session in a part of a partition.
  *
  * @param nextOffset where the part ends
  * @param endOffset where the partition ends

@@ -14,7 +14,7 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
 import org.jspecify.annotations.Nullable;
 
-/** A record that sessions get from the log. Sessions share it. */
+/** A record that MQTT sessions get from the log. Sessions share it. */
 record LoggedMessage(LiveMessage message, long topicId, int partition, long offset, long appendMs) {
     /** About what the objects of a message occupy, besides its content. */
     private static final int OVERHEAD_BYTES = 400;

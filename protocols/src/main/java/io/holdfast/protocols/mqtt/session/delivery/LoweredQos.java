@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a subscription is owed after it was replaced by one at QoS 0. It reads the logs until a connection begins without such messages,
- * so that no live message overtakes them.
+ * Tracks the stored messages that an MQTT subscription must still get after it was replaced by one at QoS 0. It reads the logs until a
+ * connection begins without such messages, so that no live message overtakes them.
  *
  * @param former holds for the records before {@code ends}
  * @param isStored false below feature level 3

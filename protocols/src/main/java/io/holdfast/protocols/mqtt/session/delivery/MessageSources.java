@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the next stored message for a session, and applies its subscriptions to it. Only on the thread of the session. */
+/** Chooses the next stored message for an MQTT session, and applies its subscriptions to it. Only on the thread of the session. */
 final class MessageSources {
     private final DeliveryContext resources;
     private final SessionConnection client;

@@ -8,7 +8,7 @@ import io.holdfast.subject.Subject;
 import java.util.List;
 
 /**
- * A message on its way to the client, before it has a packet id.
+ * A message on its way to the MQTT client, before it has a packet id.
  *
  * @param origin where a later connection finds the message again
  */

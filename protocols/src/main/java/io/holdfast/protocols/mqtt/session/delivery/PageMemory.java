@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The memory of messages that one session has read at once, until its socket has taken them. Any thread. */
+/** The memory of messages that one MQTT session has read at once, until its socket has taken them. Any thread. */
 final class PageMemory {
     /** So much needs no reservation, and belongs to the cost of a connection. Small messages therefore never wait. */
     private static final int UNRESERVED_BYTES = 2 << 10;

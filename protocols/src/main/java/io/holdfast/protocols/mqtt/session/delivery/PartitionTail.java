@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest messages of one partition that sessions of this node want, by filter. A session at the end of the log sleeps here, and costs
- * nothing until one of its filters matches. In memory only. Any thread.
+ * The newest messages of one partition that MQTT sessions of this node want, by filter. A session at the end of the log sleeps here, and
+ * costs nothing until one of its filters matches. In memory only. Any thread.
  */
 final class PartitionTail {
     static final long BYTES_MAX = 8 << 20;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
-/** Stores the subscriptions and the progress of a session. Callers share writes. Only on the thread of the session. */
+/** Stores the subscriptions and the progress of an MQTT session. Callers share writes. Only on the thread of the session. */
 final class ProgressWriter {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Connects an {@link QosSender} to the other parts of its session. Only on the thread of the session. */
+/** Connects a {@link QosSender} to the other parts of its MQTT session. Only on the thread of the session. */
 record QosSenderSession(
         DeliveryContext resources,
         SessionConnection client,

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** What all sessions of a node have read and not sent. Any thread. */
+/** Limits the memory for the messages that the MQTT sessions of a node have read and not sent. Any thread. */
 final class ReadAheadMemory {
     private static final LogPage.Limit PAGE = new LogPage.Limit(500, 128 << 10);
     private static final LogPage.Limit SMALL_PAGE = new LogPage.Limit(16, 8 << 10);

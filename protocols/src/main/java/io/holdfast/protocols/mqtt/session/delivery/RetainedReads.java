@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** Reads retained messages for the sessions of a node, within their memory. */
+/** Reads retained messages for the MQTT sessions of a node, within their memory. */
 final class RetainedReads {
     /** A page counts for no session while it is being read. */
     private static final int READS_MAX = 16;

@@ -31,7 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The retained messages that the new subscriptions of a session have not got yet. Only on the thread of the session, unless a method says otherwise. */
+/**
+ * The retained messages that the new subscriptions of an MQTT session have not got yet. Only on the thread of the session, unless a method
+ * says otherwise.
+ */
 final class RetainedScans {
     private static final int NEWER_MAX = 10_000;
     private static final int SCANS_PER_READ_MAX = 256;

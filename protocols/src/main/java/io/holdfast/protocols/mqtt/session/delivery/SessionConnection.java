@@ -10,7 +10,7 @@ import io.holdfast.protocols.mqtt.session.client.SessionListener;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The connection that has a session. Any thread. */
+/** The connection to which an MQTT session delivers. Any thread. */
 record SessionConnection(String id, Supplier<RequestContext> contexts, RouterSession router, SessionListener listener) {
     RequestContext context() {
         return contexts.get();

@@ -34,7 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** Delivers messages to the sessions of this node. It passes the time and changes of homes on to them. Any thread. */
+/** Delivers messages to the MQTT sessions of this node. It passes the time and changes of homes on to them. Any thread. */
 public final class SessionDeliveries implements AutoCloseable {
     private static final long TICK_MS = 1_000;
     private static final long SWEEP_MS = 20_000;

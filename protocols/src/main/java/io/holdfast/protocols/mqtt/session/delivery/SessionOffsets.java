@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Offsets by the id of their topic and by partition, and their stored form. */
+/** The offsets of an MQTT session by topic id and partition, and their stored form. */
 public final class SessionOffsets {
     private SessionOffsets() {}
 

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The pages of messages that one session has read and not sent. Messages without memory are dropped as soon as they are read, and read
+ * The pages of messages that one MQTT session has read and not sent. Messages without memory are dropped as soon as they are read, and read
  * again later. Only on the thread of the session.
  */
 final class SessionReadAhead {

@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The queue groups of shared subscriptions: one for each filter, in each topic that it touches. The leader of the metadata deletes those that
- * have no consumer and that no stored session uses. Any thread.
+ * The queue groups of MQTT's shared subscriptions: one for each filter, in each topic that it touches. The leader of the metadata deletes
+ * those that have no consumer and that no stored session uses. Any thread.
  */
 public final class SharedGroups {
     /** Leaves room for the groups of the topic's own users. */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that the queue groups of shared subscriptions have leased to one session. Only on the thread of the session. */
+/** The messages that the queue groups of shared subscriptions have leased to one MQTT session. Only on the thread of the session. */
 final class SharedInbox {
     /** A larger number would keep messages from the other members. */
     private static final int LEASES_MAX = 100;

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One large message, held and counted once for all sessions that are sending it. It makes progress as long as one of their clients reads.
- * Any thread.
+ * One large message, held and counted once for all MQTT sessions that are sending it. It makes progress as long as one of their clients
+ * reads. Any thread.
  */
 final class SharedMessage implements ResponseSink {
     /** A client that has had the message for a shorter time is not evicted with the others. */

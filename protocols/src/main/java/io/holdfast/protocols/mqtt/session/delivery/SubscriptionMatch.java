@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the subscriptions that match a message say together. The client gets one copy for all of them.
+ * The combined options of the MQTT subscriptions that match a message. The client gets one copy for all of them.
  *
  * @param qos the highest of them
  * @param scan the highest {@link ActiveSubscription#scan}

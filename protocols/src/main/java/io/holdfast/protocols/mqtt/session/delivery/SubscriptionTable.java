@@ -19,7 +19,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one session, by name and by subject. Only on the thread of the session, except {@link #matching}. */
+/** The subscriptions of one MQTT session, by name and by subject. Only on the thread of the session, except {@link #matching}. */
 final class SubscriptionTable {
     /** Of their stored form, without their starts. The router limits their number. */
     static final int BYTES_MAX = 24 << 20;

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sends a session the status of its node, as if that were retained at QoS 0. The values are not published, because each node has its own. Only on
- * the thread of the session.
+ * Sends an MQTT session the status of its node, as if that were retained at QoS 0. The values are not published, because each node has its
+ * own. Only on the thread of the session.
  */
 final class SysSender {
     private static final String PREFIX = "$SYS/";

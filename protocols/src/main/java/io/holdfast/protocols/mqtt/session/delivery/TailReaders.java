@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** The filters of all sessions of this node that get messages from logs. Any thread. */
+/** The filters of all MQTT sessions of this node that get messages from logs. Any thread. */
 final class TailReaders {
     private final FilterMap<Set<Reader>> byFilter = new FilterMap<>();
 

@@ -18,8 +18,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one session is in one topic. It reads from the node's {@link TopicTail}, and from the log only while it is behind that. Only on
- * the thread of the session.
+ * The position of one MQTT session in one topic. It reads from the node's {@link TopicTail}, and from the log only while it is behind that.
+ * Only on the thread of the session.
  */
 final class TopicCursor implements LogFollower.Source {
     /** Of one read by the API. */

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** How the sessions of a node read topics. Callers have checked the permissions. Any thread. */
+/** Reads topics for the MQTT sessions of a node. Callers have checked the permissions. Any thread. */
 final class TopicReads {
     static final Start LATEST = Start.newBuilder().setLatest(true).build();
 

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the new records of one topic, once for all sessions of this node. Its state belongs to its tasks. Any thread. */
+/** Reads the new records of one topic, once for all MQTT sessions of this node. Its state belongs to its tasks. Any thread. */
 final class TopicTail implements LogFollower.Source {
     private static final int READS_MAX = 8;
     private static final int READ_BYTES = 256 << 10;

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-/** The tails of the topics that sessions of this node follow. Any thread. */
+/** The tails of the topics that MQTT sessions of this node follow. Any thread. */
 final class TopicTails {
     final TailReaders readers = new TailReaders();
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the publishers of a node share. Any thread; no method blocks. */
+/** The services that the MQTT publishers of a node share. Any thread; no method blocks. */
 public final class PublishContext {
     private static final Logger LOG = LoggerFactory.getLogger(PublishContext.class);
 

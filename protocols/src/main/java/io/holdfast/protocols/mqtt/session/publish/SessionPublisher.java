@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the messages of one connection, in their order. A message is retained before it is stored or delivered, so a new subscriber gets
- * it in one way or the other. In memory only. Only on the connection's thread; no method blocks. Each failure is a {@link Refusal}.
+ * Publishes the messages of one MQTT connection, in their order. A message is retained before it is stored or delivered, so a new subscriber
+ * gets it in one way or the other. In memory only. Only on the connection's thread; no method blocks. Each failure is a {@link Refusal}.
  */
 public final class SessionPublisher {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);

@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Each QoS takes its own way to the subscribers, and only the messages of one way keep their order. So a message of a connection waits for the
- * earlier ones of its subject that take another way, and for the will of the connection before. Only on the connection's thread.
+ * Keeps the order of an MQTT client's messages for each subject. Each QoS takes its own way to the subscribers, and only the messages of one
+ * way keep their order. So a message of a connection waits for the earlier ones of its subject that take another way, and for the will of the
+ * connection before. Only on the connection's thread.
  */
 final class SubjectOrder {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);

@@ -1,4 +1,4 @@
-/** What the client of a session publishes: its messages, their form as records, and their way into the log. */
+/** Publishes the messages of MQTT clients: converts them to records, and stores them in order. */
 @NullMarked
 package io.holdfast.protocols.mqtt.session.publish;
 

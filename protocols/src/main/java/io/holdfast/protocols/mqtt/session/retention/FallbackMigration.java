@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Creates the fallback topic for the stored sessions of feature level 2, whose subscriptions did not create it. Other protocols keep messages
- * for sessions only if it exists. The leader of the metadata looks once after its start.
+ * Creates the fallback topic for the stored MQTT sessions of feature level 2, whose subscriptions did not create it. Other protocols keep
+ * messages for sessions only if it exists. The leader of the metadata looks once after its start.
  */
 public final class FallbackMigration implements AutoCloseable {
     private static final long ROUND_MS = 1_000;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What one pass has kept of the records that retention would delete. One thread. */
+/** Counts the records that one pass has kept for MQTT sessions, although retention would delete them. One thread. */
 final class OverdueBacklog {
     /** One filter gets the limit divided by this, so that its sessions cannot stop the messages of others. */
     private static final int FILTER_PART = 4;

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records of one partition that retention would delete, at its leader. It finds the first one that a session waits for. In the fallback
- * topic, it also removes the later ones that no session waits for, and limits the rest. In memory only: a new leader reads them again.
- * One thread, which it blocks; any thread uses the volatile fields.
+ * The records of one partition that retention would delete, at its leader. It finds the first one that an MQTT session waits for. In the
+ * fallback topic, it also removes the later ones that no session waits for, and limits the rest. In memory only: a new leader reads them
+ * again. One thread, which it blocks; any thread uses the volatile fields.
  */
 final class OverdueRecords {
     private static final Logger LOG = LoggerFactory.getLogger(OverdueRecords.class);

@@ -21,7 +21,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** For each filter, how far all sessions with it have read some topics. Any thread adds sessions; afterwards one thread asks. */
+/** For each filter, how far all MQTT sessions with it have read some topics. Any thread adds sessions; afterwards one thread asks. */
 final class SessionPositions {
     private final Set<Long> topicIds;
     final FilterMap<Slowest> byFilter = new FilterMap<>();

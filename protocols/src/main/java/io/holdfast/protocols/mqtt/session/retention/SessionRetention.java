@@ -39,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the records that sessions wait for, in the partitions that this node leads, from feature level 3 on. The fallback topic keeps them against its size and its
- * default age. In a topic that lists subjects, a session counts like a group. While a shard of the sessions does not answer, these topics keep
- * all records. Any thread; a thread of its own reads the logs.
+ * Keeps the records that MQTT sessions wait for, in the partitions that this node leads, from feature level 3 on. The fallback topic keeps
+ * them against its size and its default age. In a topic that lists subjects, a session counts like a group. While a shard of the sessions
+ * does not answer, these topics keep all records. Any thread; a thread of its own reads the logs.
  */
 public final class SessionRetention implements AwaitedRecords, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRetention.class);

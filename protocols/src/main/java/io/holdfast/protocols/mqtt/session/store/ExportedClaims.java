@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Takes the ended claims of topics through a backup, with the sessions that need them to find their messages. Any thread. */
+/** Takes the ended claims of topics through a backup, with the MQTT sessions that need them to find their messages. Any thread. */
 final class ExportedClaims {
     private ExportedClaims() {}
 

@@ -27,7 +27,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between the row of a session and its form in a backup. A restored topic has its name and offsets again, but another id. */
+/** Converts between the row of an MQTT session and its form in a backup. A restored topic has its name and offsets again, but another id. */
 final class ExportedRows {
     private ExportedRows() {}
 

@@ -9,7 +9,7 @@ import io.holdfast.v1.StoredAt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What the outbox of a shard needs to publish messages and wills like any other message. Any thread. A method may throw its refusal. */
+/** The routing with which the outbox of a shard publishes MQTT messages and wills. Any thread. A method may throw its refusal. */
 public interface MessageHomes {
     /** The record as a topic stores it, with its subject. A will gets its event time when it is published. */
     Record record(String clientId, Publication publication);

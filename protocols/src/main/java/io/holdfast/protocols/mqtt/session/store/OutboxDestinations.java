@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the outboxes that this node leads write to the logs of all nodes, in the node's own name. Any thread. */
+/** Lets the MQTT outboxes that this node leads write to the logs of all nodes, in the node's own name. Any thread. */
 final class OutboxDestinations implements OutboxTargets {
     /** The time of one attempt. A leader that is cut off may never answer. */
     private static final Duration ATTEMPT = Duration.ofSeconds(5);

@@ -29,8 +29,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * A session while one connection has it. Operations are stored in the order of the calls, exactly once, and only while no later connection
- * has claimed the session. Any thread; no method blocks. Futures complete on any thread, and fail with a {@link Refusal}.
+ * An MQTT session while one connection has it. Operations are stored in the order of the calls, exactly once, and only while no later
+ * connection has claimed the session. Any thread; no method blocks. Futures complete on any thread, and fail with a {@link Refusal}.
  */
 public final class OwnedSession {
     static final String TAKEN_OVER = "use another client id: a newer connection has this one";

@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Exports and restores sessions. Any thread. */
+/** Exports and restores MQTT sessions. Any thread. */
 final class SessionBackups {
     private static final int SESSIONS_MAX = 1000;
 

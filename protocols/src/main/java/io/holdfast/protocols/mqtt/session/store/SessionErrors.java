@@ -5,7 +5,7 @@ import io.holdfast.internal.v1.SessionVerdict;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 
-/** Turns the verdicts of a shard into refusals. */
+/** Turns the results of a shard of MQTT sessions into refusals. */
 final class SessionErrors {
     private SessionErrors() {}
 

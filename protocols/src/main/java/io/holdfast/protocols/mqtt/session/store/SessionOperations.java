@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** The operations of SessionService. They ask the leaders of the shards. Any thread. */
+/** The operations of {@code SessionService} on MQTT sessions. They ask the leaders of the shards. Any thread. */
 final class SessionOperations {
     /** A description does not wait long for the ends of partitions. */
     private static final Duration ENDS_WAIT = Duration.ofSeconds(2);

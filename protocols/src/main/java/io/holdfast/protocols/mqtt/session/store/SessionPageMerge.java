@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Joins the pages of all shards, each in the order of its client ids. */
+/** Merges the pages of MQTT sessions from all shards, in the order of their client ids. */
 final class SessionPageMerge {
     private SessionPageMerge() {}
 

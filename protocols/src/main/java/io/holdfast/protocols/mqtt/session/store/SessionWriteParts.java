@@ -9,7 +9,7 @@ import io.holdfast.internal.v1.SubscriptionPage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Divides a write of many subscriptions into parts that each fit into a Raft entry. */
+/** Divides a write of many MQTT subscriptions into parts that each fit into a Raft entry. */
 final class SessionWriteParts {
     /** More than an operation needs besides its content: for the client id, and a few numbers. */
     private static final int ENVELOPE_BYTES = 2 << 10;

@@ -8,7 +8,7 @@ import io.holdfast.internal.v1.WriteSessionsResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The leader of one shard, as an owner reaches it. Each call tries for a few seconds. Any thread. No method throws. */
+/** The calls of a node to the leader of one shard of MQTT sessions. Each call tries for a few seconds. Any thread. No method throws. */
 interface ShardCalls {
     CompletableFuture<WriteSessionsResponse> write(SessionStep step);
 

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The bindings of one exchange, arranged so that a search does not visit them all. One thread at a time changes it. Any thread searches, and
- * finds each binding that is there during the whole search.
+ * The bindings of one AMQP exchange, arranged so that a search does not visit them all. One thread at a time changes it. Any thread searches,
+ * and finds each binding that is there during the whole search.
  */
 interface BindingIndex {
     void add(Binding binding);

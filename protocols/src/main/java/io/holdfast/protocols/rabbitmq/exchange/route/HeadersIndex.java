@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The bindings of a headers exchange. One that needs any of its conditions is filed under each. One that needs all is filed under its rarest,
- * and then checked in full.
+ * The bindings of an AMQP headers exchange. One that needs any of its conditions is filed under each. One that needs all is filed under its
+ * rarest, and then checked in full.
  */
 final class HeadersIndex implements BindingIndex {
     private static final String MATCH = "x-match";

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The bindings of a direct exchange, by their keys; or those of a fanout exchange, for which all keys are alike. */
+/** The bindings of an AMQP direct exchange, by their keys; or those of a fanout exchange, for which all keys are alike. */
 final class KeyIndex implements BindingIndex {
     private static final List<String> ANY = List.of("");
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Where a message goes. Each queue occurs once.
+ * The destinations of an AMQP or STOMP message. Each queue occurs once.
  *
  * @param delayed the queues to which each way leads through a delayed exchange, if the message asks for a delay
  * @param reachesSubjects whether it comes, without a delay, to the exchange whose routing keys are subjects

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The keys by which a message is routed: its own, and those in its headers CC and BCC. */
+/** The keys by which an AMQP message is routed: its own, and those in its headers CC and BCC. */
 public final class RoutingKeys {
     public static final String CC = "CC";
     public static final int KEY_BYTES_MAX = 255;

@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes messages by one version of their namespace. An exchange gets an index with its first message, and later messages apply the changes of
- * its bindings. Any thread; a search takes no lock while the bindings stay the same.
+ * Routes AMQP and STOMP messages by one version of their namespace. An exchange gets an index with its first message, and later messages
+ * apply the changes of its bindings. Any thread; a search takes no lock while the bindings stay the same.
  */
 public final class RoutingTable {
     private static final String ALTERNATE = "alternate-exchange";

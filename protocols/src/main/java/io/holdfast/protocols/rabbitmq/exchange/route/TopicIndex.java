@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The bindings of a topic exchange, in a tree of the words of their keys. A search visits a node at most once for each word. */
+/** The bindings of an AMQP topic exchange, in a tree of the words of their keys. A search visits a node at most once for each word. */
 final class TopicIndex implements BindingIndex {
     private static final String ONE_WORD = "*";
     private static final String ANY_WORDS = "#";
