@@ -106,11 +106,6 @@ public final class PartitionHost {
         return nodeBudget;
     }
 
-    /** The pacing of the partitions on Ratis. */
-    public EntryPacing ratisPacing() {
-        return forOwnLogs.pacing;
-    }
-
     /** Creates a hibernated replica from its last checkpoint. */
     public PartitionReplica hibernated(
             GroupHost groups, GroupId group, ClosedState closedState, PartitionReplica.Activator activator)

@@ -42,11 +42,6 @@ public final class TopicView {
         return LeaderEpochs.of(row);
     }
 
-    /** How many replicas each partition has when no move is under way. */
-    public int replicas() {
-        return row.getReplicas();
-    }
-
     public int partitionCount() {
         return row.getAssignmentsCount();
     }

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -51,7 +50,6 @@ public final class ClusterHealth {
     private final ClusterState state;
     private final Map<Integer, Heard> reports = new ConcurrentHashMap<>();
     private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
-    private final AtomicLong version = new AtomicLong();
     private volatile Supplier<List<Peer>> metadataVoters = List::of;
 
     private record Heard(String incarnation, HealthReport report, Map<GroupId, ReplicaState> replicas) {}
@@ -74,8 +72,10 @@ public final class ClusterHealth {
                                 answer.getNode().getIncarnation(),
                                 answer.hasHealth() ? answer.getHealth() : NOTHING_FOUND);
                     }
-                    if (answers ? silent.remove(id) : silent.add(id)) {
-                        version.incrementAndGet();
+                    if (answers) {
+                        silent.remove(id);
+                    } else {
+                        silent.add(id);
                     }
                     return answers;
                 });
@@ -89,7 +89,6 @@ public final class ClusterHealth {
             report.getReplicasList()
                     .forEach(one -> replicas.put(GroupId.of(one.getGroupId().toByteArray()), one.getState()));
             reports.put(node, new Heard(incarnation, report, replicas));
-            version.incrementAndGet();
         }
     }
 
@@ -100,11 +99,6 @@ public final class ClusterHealth {
     public HealthReport report(int node) {
         Heard heard = reports.get(node);
         return heard == null ? NOT_EXAMINED : heard.report;
-    }
-
-    /** Rises when a report changes. */
-    public long version() {
-        return version.get();
     }
 
     // ---- questions

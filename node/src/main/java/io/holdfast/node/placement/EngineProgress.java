@@ -90,11 +90,6 @@ public record EngineProgress(PartitionEngine target, int done, List<Remaining> r
                 .build();
     }
 
-    /** Number of partitions that run on an engine. */
-    public int partitionsOn(PartitionEngine engine) {
-        return engine == target ? done : remaining.size();
-    }
-
     public List<Remaining> at(Step step) {
         return remaining.stream().filter(partition -> partition.step == step).toList();
     }

@@ -149,8 +149,4 @@ record ConnectPacket(
             case MQTT_5 -> "MQTT 5";
         };
     }
-
-    boolean isV5() {
-        return version == MqttVersion.MQTT_5;
-    }
 }

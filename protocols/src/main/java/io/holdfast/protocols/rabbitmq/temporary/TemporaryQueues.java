@@ -99,10 +99,6 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         };
     }
 
-    public CompletableFuture<Added> add(DeclaredQueue queue, BrokerMessage message) {
-        return add(queue, message, Duration.ZERO);
-    }
-
     /** The future never fails. It completes up to a second late while the queue fills up faster than its consumers empty it. */
     public CompletableFuture<Added> add(DeclaredQueue queue, BrokerMessage message, Duration delay) {
         return on(queue, access -> access.add(message, delay)).handle((isStored, failure) -> {
