@@ -16,18 +16,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  * any loop, and each carries the leaderships of all. Any thread.
  */
 final class NodeLoops {
-    private final LoopAssignment choice;
+    private final LoopAssignment assignment;
     private final KnownNodes nodes = new KnownNodes();
     private final List<GroupLoop> loops = new CopyOnWriteArrayList<>();
     private final AtomicInteger pauses = new AtomicInteger();
 
-    NodeLoops(LoopAssignment choice) {
-        this.choice = choice;
+    NodeLoops(LoopAssignment assignment) {
+        this.assignment = assignment;
     }
 
     /** The number of loops that get new replicas. */
     int count() {
-        return choice.count();
+        return assignment.count();
     }
 
     KnownNodes nodes() {
@@ -35,20 +35,20 @@ final class NodeLoops {
     }
 
     /** For one loop. They pause together. */
-    InlineApplier newSmallPortions() {
+    InlineApplier newInlineApplier() {
         return new InlineApplier(System::nanoTime, pauses);
     }
 
     /** Adds the next loop. All are added before the first connection is accepted. */
     void add(GroupLoop loop, Iterable<GroupId> inItsJournal) throws IOException {
         for (GroupId group : inItsJournal) {
-            choice.found(group, loops.size());
+            assignment.found(group, loops.size());
         }
         loops.add(loop);
     }
 
     GroupLoop of(GroupId group) {
-        return loops.get(choice.of(group));
+        return loops.get(assignment.of(group));
     }
 
     /** The messages for each loop, in their order. */

@@ -76,7 +76,7 @@ final class SharedHost implements GroupHost, Closeable {
                 new LoopMemory(setup.memory(), journal, large),
                 setup.timing(),
                 links,
-                loops.newSmallPortions(),
+                loops.newInlineApplier(),
                 this::keepUp,
                 setup.onDiskFailure(),
                 workers);

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 /** The shared engine of a node: one {@link SharedHost} for each loop. Any thread. */
 public final class SharedHosts implements GroupHost, Closeable {
     private final Setup setup;
-    private final LoopAssignment choice;
+    private final LoopAssignment assignment;
     private final NodeLoops loops;
     private final List<SharedHost> hosts = new ArrayList<>();
     private volatile Predicate<String> removedPeers = name -> false;
@@ -47,13 +47,13 @@ public final class SharedHosts implements GroupHost, Closeable {
             Consumer<IOException> onDiskFailure) {}
 
     /** Opens the journals. Each that exists gets a loop, even if new replicas have fewer loops. */
-    public SharedHosts(Setup setup, JournalFolders folders, LoopAssignment choice) throws IOException {
+    public SharedHosts(Setup setup, JournalFolders folders, LoopAssignment assignment) throws IOException {
         this.setup = setup;
-        this.choice = choice;
-        this.loops = new NodeLoops(choice);
+        this.assignment = assignment;
+        this.loops = new NodeLoops(assignment);
         boolean isOpen = false;
         try {
-            for (Path folder : folders.atLeast(choice.count())) {
+            for (Path folder : folders.atLeast(assignment.count())) {
                 SharedHost host = new SharedHost(setup, folder, loops);
                 hosts.add(host);
                 loops.add(host.loop(), host.known());
@@ -97,7 +97,7 @@ public final class SharedHosts implements GroupHost, Closeable {
 
     @Override
     public boolean exists(GroupId group) {
-        return hosts.get(choice.of(group)).exists(group);
+        return hosts.get(assignment.of(group)).exists(group);
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class SharedHosts implements GroupHost, Closeable {
     }
 
     SharedHost hostOf(GroupId group) {
-        return hosts.get(choice.choose(group));
+        return hosts.get(assignment.choose(group));
     }
 
     @Override

@@ -11,15 +11,15 @@ final class BacklogExplanation {
             ExplainRecordResponse explained, BacklogPolicy policy, RecordCache.Found found, long wallMs) {
         ExplainRecordResponse.Builder answer = explained.toBuilder();
         long endMs = TimeToLive.endMs(found, policy.ttlMs());
-        String fate = policy.keepsDropped() ? "makes a dead letter of it" : "drops it";
+        String outcome = policy.keepsDropped() ? "makes a dead letter of it" : "drops it";
         RecordPhase phase = explained.getPhase();
         if (phase == RecordPhase.RECORD_PHASE_READY || phase == RecordPhase.RECORD_PHASE_WAITING) {
             if (endMs != TimeToLive.NEVER) {
-                answer.addExplanation(lifeLeft(endMs - wallMs) + ": the group then " + fate + ".");
+                answer.addExplanation(lifeLeft(endMs - wallMs) + ": the group then " + outcome + ".");
             }
             if (policy.dropsOldest()) {
                 answer.addExplanation("The backlog is limited to " + policy.limits()
-                        + ". If that is exceeded and this record is the oldest, the group " + fate + ".");
+                        + ". If that is exceeded and this record is the oldest, the group " + outcome + ".");
             }
             if (policy.priorityMax() > 0) {
                 answer.addExplanation("Records with a higher priority are delivered first, wherever they are.");

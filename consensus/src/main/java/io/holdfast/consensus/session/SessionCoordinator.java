@@ -43,7 +43,7 @@ public final class SessionCoordinator {
 
     private final SessionShard shard;
     private final OutboxWaits waits;
-    private final OutboxRelay shipper;
+    private final OutboxRelay relay;
     /** By owner. */
     private final Map<Long, Integer> silentTicks = new ConcurrentHashMap<>();
     /** The steps of ticks that are in flight. */
@@ -60,7 +60,7 @@ public final class SessionCoordinator {
     SessionCoordinator(ShipmentSender.Parts parts) {
         shard = parts.shard();
         waits = new OutboxWaits(shard, parts.timer());
-        shipper = new OutboxRelay(parts, waits);
+        relay = new OutboxRelay(parts, waits);
     }
 
     // ---- requests
@@ -80,7 +80,7 @@ public final class SessionCoordinator {
                     results.forEach(result -> response.addResults(result.join()));
                     try {
                         if (shard.ask(table -> addResumed(table, steps, response))) {
-                            shipper.look();
+                            relay.look();
                         }
                     } catch (Refusal closedMeanwhile) {
                         throw closedMeanwhile.withUnknownOutcome();
@@ -228,12 +228,12 @@ public final class SessionCoordinator {
             if (ticking.add(step)) {
                 shard.submit(step).whenComplete((result, failure) -> {
                     ticking.remove(step);
-                    shipper.look();
+                    relay.look();
                 });
             }
         }
         if (hasMessages) {
-            shipper.look();
+            relay.look();
         }
     }
 }

@@ -13,7 +13,7 @@ class InlineApplierTest {
     private final Runnable wakeConnection = () -> events.add("wake");
     private long nowNanos;
     private final AtomicInteger pauses = new AtomicInteger();
-    private final InlineApplier portions = new InlineApplier(() -> nowNanos, pauses);
+    private final InlineApplier applier = new InlineApplier(() -> nowNanos, pauses);
 
     @Test
     void shouldApplyWhatCallersAwaitFirstAndWakeThemOnce() {
@@ -21,10 +21,10 @@ class InlineApplierTest {
         add("a", true, 1);
         add("b", true, 1);
 
-        assertThat(portions.applyAwaited()).isTrue();
-        assertThat(portions.applyAwaited()).isFalse();
+        assertThat(applier.applyAwaited()).isTrue();
+        assertThat(applier.applyAwaited()).isFalse();
         events.add("flush");
-        portions.finishTurn();
+        applier.finishTurn();
 
         assertThat(events).containsExactly("a", "b", "wake", "flush", "follower");
     }
@@ -34,12 +34,12 @@ class InlineApplierTest {
         add("a", true, InlineApplier.NANOS_PER_TURN / 2);
         add("b", false, InlineApplier.NANOS_PER_TURN / 2);
         add("c", false, 1);
-        portions.applyAwaited();
+        applier.applyAwaited();
         nowNanos += 10 * InlineApplier.NANOS_PER_TURN; // the flush
-        portions.finishTurn();
+        applier.finishTurn();
 
         add("d", false, 1);
-        portions.finishTurn();
+        applier.finishTurn();
 
         assertThat(events).containsExactly("a", "wake", "b", "worker c", "d");
     }
@@ -47,13 +47,13 @@ class InlineApplierTest {
     @Test
     void shouldApplyNothingWhileAnyReplicaCopies() {
         add("a", true, 1);
-        portions.pause();
-        portions.pause();
-        portions.resume();
+        applier.pause();
+        applier.pause();
+        applier.resume();
         add("b", false, 1);
-        portions.resume();
+        applier.resume();
         add("c", false, 1);
-        portions.finishTurn();
+        applier.finishTurn();
 
         assertThat(events).containsExactly("worker a", "worker b", "c");
     }
@@ -64,16 +64,16 @@ class InlineApplierTest {
         add("a", true, 1);
         otherLoop.pause();
         add("b", false, 1);
-        portions.finishTurn();
+        applier.finishTurn();
         otherLoop.resume();
         add("c", false, 1);
-        portions.finishTurn();
+        applier.finishTurn();
 
         assertThat(events).containsExactlyInAnyOrder("worker a", "worker b", "c");
     }
 
     private void add(String name, boolean isAwaited, long nanos) {
-        portions.add(new InlineApplier.Portion() {
+        applier.add(new InlineApplier.Portion() {
             @Override
             public boolean isAwaited() {
                 return isAwaited;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LoopAssignmentTest {
     private boolean maySpread;
-    private final LoopAssignment choice = new LoopAssignment(3, () -> maySpread);
+    private final LoopAssignment assignment = new LoopAssignment(3, () -> maySpread);
 
     @Test
     void shouldUseOnlyTheFirstLoopUntilItMaySpreadAndThenMoveNoReplica() {
@@ -24,14 +24,14 @@ class LoopAssignmentTest {
 
     @Test
     void shouldKeepAReplicaWithItsJournal() throws IOException {
-        choice.found(GroupId.ofPartition(3, 1), 5);
+        assignment.found(GroupId.ofPartition(3, 1), 5);
 
         assertThat(loopsOfTopic(3)).containsExactly(0, 5, 0);
     }
 
     private List<Integer> loopsOfTopic(long topicId) {
         return IntStream.range(0, 3)
-                .mapToObj(partition -> choice.choose(GroupId.ofPartition(topicId, partition)))
+                .mapToObj(partition -> assignment.choose(GroupId.ofPartition(topicId, partition)))
                 .toList();
     }
 }

@@ -21,14 +21,14 @@ final class EngineWatch implements AutoCloseable {
     private final DiskFacts disk;
     private final RecentWrites writes = new RecentWrites();
     private final MoveWatch move = new MoveWatch();
-    private final RatisOverload strain;
+    private final RatisOverload overload;
     private final RepeatedTask sampling;
 
     EngineWatch(NodeContext node, DiskFacts disk) {
         this.state = node.state();
         this.config = node.config();
         this.disk = disk;
-        this.strain = new RatisOverload(config.openMax());
+        this.overload = new RatisOverload(config.openMax());
         MetricRegistry registry = node.metrics().registry();
         registry.register(
                 "holdfast.partitions.ratis", (Gauge<Integer>) () -> replicasOn(PartitionEngine.PARTITION_ENGINE_RATIS));
@@ -48,7 +48,7 @@ final class EngineWatch implements AutoCloseable {
             waiting += replica.entries().awaitsTurn() ? 1 : 0;
         }
         writes.sample(highWatermarks, now);
-        strain.add(new RatisOverload.Sample(state.openOnRatis(), writes.count(now), waiting));
+        overload.add(new RatisOverload.Sample(state.openOnRatis(), writes.count(now), waiting));
         move.observe(EngineProgress.of(state), now);
     }
 
@@ -71,7 +71,7 @@ final class EngineWatch implements AutoCloseable {
     }
 
     private String outgrown() {
-        return state.targetEngine() == PartitionEngine.PARTITION_ENGINE_RATIS ? strain.sign() : "";
+        return state.targetEngine() == PartitionEngine.PARTITION_ENGINE_RATIS ? overload.sign() : "";
     }
 
     private int replicasOn(PartitionEngine engine) {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 final class RatisOverload {
     static final Duration SAMPLE_EVERY = Duration.ofSeconds(5);
     static final int SAMPLES = 60;
-    static final int STRAINED_MIN = SAMPLES * 4 / 5;
+    static final int OVERLOADED_MIN = SAMPLES * 4 / 5;
 
     /** With fewer, the cost of Ratis for each partition is not what fills the processors. docs/performance.md measures this load. */
     static final int BUSY_MIN = 16;
@@ -57,8 +57,8 @@ final class RatisOverload {
         return "";
     }
 
-    private boolean lasts(Predicate<Sample> isStrained) {
-        return samples.stream().filter(isStrained).count() >= STRAINED_MIN;
+    private boolean lasts(Predicate<Sample> isOverloaded) {
+        return samples.stream().filter(isOverloaded).count() >= OVERLOADED_MIN;
     }
 
     private boolean isCrowded(Sample sample) {

@@ -89,11 +89,11 @@ class EngineFindingsTest {
 
     @Test
     void shouldNameTheCommandIfOneNodeHasOutgrownRatis() {
-        EngineLoad strained =
+        EngineLoad overloaded =
                 ROOMY.toBuilder().setNodeId(3).setOutgrown("writes wait").build();
 
         assertThat(EngineFindings.outgrown(List.of(ROOMY))).isEmpty();
-        assertThat(EngineFindings.outgrown(List.of(ROOMY, strained))).hasValueSatisfying(finding -> {
+        assertThat(EngineFindings.outgrown(List.of(ROOMY, overloaded))).hasValueSatisfying(finding -> {
             assertThat(finding.getProblem()).contains("outgrown Ratis", "node 3", "writes wait");
             assertThat(finding.getAdvice()).endsWith("holdfast cluster engine shared --plan");
         });

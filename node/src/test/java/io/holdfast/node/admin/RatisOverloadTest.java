@@ -10,31 +10,31 @@ class RatisOverloadTest {
     private static final Sample WAITING = new Sample(20, 20, 4);
     private static final Sample CROWDED = new Sample(160, 100, 0);
 
-    private final RatisOverload strain = new RatisOverload(192);
+    private final RatisOverload overload = new RatisOverload(192);
 
     @Test
     void shouldReportWritesThatWaitForMinutes() {
-        add(WAITING, RatisOverload.STRAINED_MIN - 1);
-        assertThat(strain.sign()).isEmpty();
+        add(WAITING, RatisOverload.OVERLOADED_MIN - 1);
+        assertThat(overload.sign()).isEmpty();
 
         add(CALM, 5);
         add(WAITING, 1);
 
-        assertThat(strain.sign()).isEqualTo("writes wait for their turn, with up to 20 busy partitions");
+        assertThat(overload.sign()).isEqualTo("writes wait for their turn, with up to 20 busy partitions");
     }
 
     @Test
     void shouldReportPartitionsThatStayNearTheirLimit() {
         add(CROWDED, RatisOverload.SAMPLES);
 
-        assertThat(strain.sign()).isEqualTo("up to 160 partitions are active, and partitions.open-max allows 192");
+        assertThat(overload.sign()).isEqualTo("up to 160 partitions are active, and partitions.open-max allows 192");
     }
 
     @Test
     void shouldIgnoreRepeatedBursts() {
         for (int burst = 0; burst < 10; burst++) {
             add(new Sample(192, 192, 50), 24);
-            assertThat(strain.sign()).isEmpty();
+            assertThat(overload.sign()).isEmpty();
             add(CALM, 24);
         }
     }
@@ -43,21 +43,21 @@ class RatisOverloadTest {
     void shouldIgnoreAFewPartitionsThatFillTheProcessors() {
         add(new Sample(8, 8, 3), RatisOverload.SAMPLES);
 
-        assertThat(strain.sign()).isEmpty();
+        assertThat(overload.sign()).isEmpty();
     }
 
     @Test
     void shouldForgetALoadThatHasEnded() {
         add(CROWDED, RatisOverload.SAMPLES);
 
-        add(CALM, RatisOverload.SAMPLES - RatisOverload.STRAINED_MIN + 1);
+        add(CALM, RatisOverload.SAMPLES - RatisOverload.OVERLOADED_MIN + 1);
 
-        assertThat(strain.sign()).isEmpty();
+        assertThat(overload.sign()).isEmpty();
     }
 
     private void add(Sample sample, int times) {
         for (int i = 0; i < times; i++) {
-            strain.add(sample);
+            overload.add(sample);
         }
     }
 }

@@ -46,7 +46,7 @@ public final class TransactionCoordinator {
     private final Timer timer;
     private final CommitGate commits;
     /** By id. */
-    private final Map<String, DecisionSender> endings = new ConcurrentHashMap<>();
+    private final Map<String, DecisionSender> senders = new ConcurrentHashMap<>();
     /** The operations of ticks that are in flight. */
     private final Set<TransactionOperation> ticking = ConcurrentHashMap.newKeySet();
     /** When a tick first saw each open transaction, by its number. */
@@ -156,12 +156,12 @@ public final class TransactionCoordinator {
     }
 
     private CompletableFuture<TransactionAnswer> submit(TransactionOperation operation) {
-        DecisionSender ending = endings.get(operation.getId());
-        if (ending == null || !ending.done().isDone()) {
+        DecisionSender sender = senders.get(operation.getId());
+        if (sender == null || !sender.done().isDone()) {
             return shard.submit(List.of(operation));
         }
-        return shard.submit(List.of(ending.finish(), operation)).thenApply(answer -> {
-            endings.remove(operation.getId(), ending);
+        return shard.submit(List.of(sender.finish(), operation)).thenApply(answer -> {
+            senders.remove(operation.getId(), sender);
             return answer;
         });
     }
@@ -203,22 +203,22 @@ public final class TransactionCoordinator {
 
     /** Carries the decision of the id's transaction to its participants. Completes with whether they have applied it in time. */
     private CompletableFuture<Boolean> ended(String name) {
-        DecisionSender ending = shard.ask(table -> ending(table.get(name)));
-        if (ending == null) {
+        DecisionSender sender = shard.ask(table -> sender(table.get(name)));
+        if (sender == null) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> hasEnded = ending.done().thenApply(ok -> true);
+        CompletableFuture<Boolean> hasEnded = sender.done().thenApply(ok -> true);
         timer.schedule(() -> hasEnded.complete(false), PARTICIPANTS_WAIT_NANOS);
-        ending.send(participants);
+        sender.send(participants);
         return hasEnded;
     }
 
     /** Null if the id has no transaction that is ending. */
-    private @Nullable DecisionSender ending(@Nullable TransactionalIdState id) {
+    private @Nullable DecisionSender sender(@Nullable TransactionalIdState id) {
         if (id == null || !id.isEnding()) {
             return null;
         }
-        return endings.compute(
+        return senders.compute(
                 id.id(),
                 (name, known) -> known != null && known.number() == id.stamp().getNumber()
                         ? known
@@ -231,25 +231,25 @@ public final class TransactionCoordinator {
         List<DecisionSender> unfinished = new ArrayList<>();
         List<TransactionOperation> due = new ArrayList<>();
         shard.ask(table -> {
-            endings.keySet().removeIf(name -> ending(table.get(name)) == null);
+            senders.keySet().removeIf(name -> sender(table.get(name)) == null);
             Set<Long> open = new HashSet<>();
             for (TransactionalIdState id : table.active()) {
-                DecisionSender ending = ending(id);
-                if (ending == null) {
+                DecisionSender sender = sender(id);
+                if (sender == null) {
                     open.add(id.stamp().getNumber());
                     if (id.stamp().getDeadlineMs() <= nowMs || hasLastedItsTimeout(id)) {
                         due.add(expiry(id.id(), id.stamp().getNumber()));
                     }
-                } else if (ending.done().isDone()) {
-                    due.add(ending.finish());
+                } else if (sender.done().isDone()) {
+                    due.add(sender.finish());
                 } else {
-                    unfinished.add(ending);
+                    unfinished.add(sender);
                 }
             }
             openSinceNanos.keySet().retainAll(open);
             return due;
         });
-        unfinished.forEach(ending -> ending.send(participants));
+        unfinished.forEach(sender -> sender.send(participants));
         for (TransactionOperation operation : due) {
             if (ticking.add(operation)) {
                 shard.submit(List.of(operation)).whenComplete((answer, failure) -> ticking.remove(operation));
@@ -290,8 +290,8 @@ public final class TransactionCoordinator {
 
     /** An id whose finish is not written yet is shown as idle. */
     private TransactionalIdRow view(TransactionalIdState id) {
-        DecisionSender ending = ending(id);
-        return ending != null && ending.done().isDone()
+        DecisionSender sender = sender(id);
+        return sender != null && sender.done().isDone()
                 ? id.row().toBuilder().clearActive().build()
                 : id.row();
     }

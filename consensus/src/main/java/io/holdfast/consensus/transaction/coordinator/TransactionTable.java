@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The transactional ids of a shard. Replicated state: only the apply thread changes it, and checkpoints store a row for each id. The table
  * of any other partition stays empty. Not thread-safe, apart from {@link #activeCount}.
  */
-public final class TransactionTable implements ReplicatedTable, TransactionalIdState.Numbers {
+public final class TransactionTable implements ReplicatedTable, TransactionalIdState.Counters {
     public static final TableType<TransactionTable> TYPE = new TableType<>(7, TransactionTable::load);
 
     private static final int ID_HEAP_BYTES = 700;

@@ -57,7 +57,7 @@ final class TransactionalIdState {
 
     private static final int PARTICIPANT_HEAP_BYTES = 90;
 
-    private final Numbers numbers;
+    private final Counters numbers;
     /** Without the participants and groups of the active transaction, which follow. */
     private final TransactionalIdRow.Builder row;
 
@@ -65,14 +65,14 @@ final class TransactionalIdState {
     private final Set<String> consumerGroups;
 
     /** The counters of the shard. Their values rise, and never repeat. */
-    interface Numbers {
+    interface Counters {
         /** @param previous a producer id of this shard */
         long nextProducerId(long previous);
 
         long nextTransaction();
     }
 
-    TransactionalIdState(TransactionalIdRow stored, Numbers numbers) {
+    TransactionalIdState(TransactionalIdRow stored, Counters numbers) {
         this.numbers = numbers;
         row = stored.toBuilder();
         participants = new LinkedHashSet<>(stored.getActive().getParticipantsList());
@@ -82,7 +82,7 @@ final class TransactionalIdState {
         }
     }
 
-    static TransactionalIdState created(String id, long producerId, long timeoutMs, Numbers numbers) {
+    static TransactionalIdState created(String id, long producerId, long timeoutMs, Counters numbers) {
         ProducerEpoch first =
                 ProducerEpoch.newBuilder().setProducerId(producerId).build();
         return new TransactionalIdState(

@@ -34,11 +34,11 @@ final class SilentPartitions {
 
     /** Makes a call in its turn, unless the partition is silent before or then. */
     <T> CompletableFuture<T> call(
-            TopicPartition partition, ConcurrencyLimit turns, Supplier<CompletableFuture<T>> call) {
+            TopicPartition partition, ConcurrencyLimit limit, Supplier<CompletableFuture<T>> call) {
         if (isSilent(partition)) {
             return refused();
         }
-        return turns.run(() -> isSilent(partition)
+        return limit.run(() -> isSilent(partition)
                 ? refused()
                 : call.get().whenComplete((value, failure) -> {
                     if (failure != null) {

@@ -54,7 +54,7 @@ final class Pusher {
 
     private final Parts parts;
     private final String member;
-    private final PushRate pace = new PushRate();
+    private final PushRate rate = new PushRate();
     private final Runnable proceed = this::proceed;
     private final Set<CompletableFuture<PushResult>> requests = new HashSet<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -110,10 +110,10 @@ final class Pusher {
         if (isStopping && !isAsking && leased == 0) {
             stopped.complete(null);
         }
-        if (isAsking || partitions.isEmpty() || leased >= pace.requests() || leasedBytes >= BYTES_MAX || !maySend()) {
+        if (isAsking || partitions.isEmpty() || leased >= rate.requests() || leasedBytes >= BYTES_MAX || !maySend()) {
             return;
         }
-        long pauseNanos = pace.pauseNanos(System.nanoTime());
+        long pauseNanos = rate.pauseNanos(System.nanoTime());
         int room = parts.budget.room(leased > 0);
         if (pauseNanos > 0) {
             if (pause != null) {
@@ -123,7 +123,7 @@ final class Pusher {
         } else if (room == 0) {
             parts.budget.whenFreed(proceed);
         } else {
-            acquire(Math.min(room, pace.requests() - leased));
+            acquire(Math.min(room, rate.requests() - leased));
         }
     }
 
@@ -241,7 +241,7 @@ final class Pusher {
             if (!answer.equals(PushResult.ABORTED)) {
                 long now = System.nanoTime();
                 parts.metrics.ended(answer, now - started);
-                pace.ended(answer, delivery.getFailureCount() > 0, now);
+                rate.ended(answer, delivery.getFailureCount() > 0, now);
             }
             return answer;
         });

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** The targets that have one filter. A change takes constant time, and the next message builds the new {@link TargetSnapshot}. Any thread. */
 final class FilterTargets {
     private @Nullable LiveTarget first;
-    private volatile @Nullable TargetSnapshot audience;
+    private volatile @Nullable TargetSnapshot snapshot;
 
     synchronized void add(LiveTarget target) {
         target.next = first;
@@ -14,7 +14,7 @@ final class FilterTargets {
             first.previous = target;
         }
         first = target;
-        audience = null;
+        snapshot = null;
     }
 
     /** Returns whether it was the last target. */
@@ -29,20 +29,20 @@ final class FilterTargets {
         }
         target.previous = null;
         target.next = null;
-        audience = null;
+        snapshot = null;
         return first == null;
     }
 
-    TargetSnapshot audience() {
-        TargetSnapshot known = audience;
+    TargetSnapshot snapshot() {
+        TargetSnapshot known = snapshot;
         return known != null ? known : build();
     }
 
     private synchronized TargetSnapshot build() {
-        TargetSnapshot built = audience;
+        TargetSnapshot built = snapshot;
         if (built == null) {
             built = new TargetSnapshot(first);
-            audience = built;
+            snapshot = built;
         }
         return built;
     }

@@ -96,7 +96,7 @@ final class LiveDispatcher {
             return;
         }
         for (FilterTargets filter : targets.match(replyTo)) {
-            for (LiveSubscription subscription : filter.audience().subscriptions) {
+            for (LiveSubscription subscription : filter.snapshot().subscriptions) {
                 if (!subscription.isClosed()) {
                     subscription.noResponders(replyTo);
                 }

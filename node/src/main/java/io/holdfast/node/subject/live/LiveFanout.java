@@ -55,9 +55,9 @@ final class LiveFanout {
     /** For a message that is published on this node. A group prefers its members here, unless they all lose messages. */
     void toAll(FilterTargets[] filters) {
         for (FilterTargets filter : filters) {
-            TargetSnapshot audience = filter.audience();
-            toSubscriptions(audience);
-            for (PeerInterest remote : audience.peers) {
+            TargetSnapshot snapshot = filter.snapshot();
+            toSubscriptions(snapshot);
+            for (PeerInterest remote : snapshot.peers) {
                 if (remote.interest.accepts(message.origin())) {
                     toPeer(remote.peer);
                 }
@@ -77,7 +77,7 @@ final class LiveFanout {
     List<String> toThisNode(FilterTargets[] filters, boolean includesSubscriptions, List<String> groups) {
         if (includesSubscriptions) {
             for (FilterTargets filter : filters) {
-                toSubscriptions(filter.audience());
+                toSubscriptions(filter.snapshot());
             }
         }
         if (groups.isEmpty()) {
@@ -102,8 +102,8 @@ final class LiveFanout {
         }
     }
 
-    private void toSubscriptions(TargetSnapshot audience) {
-        for (LiveSubscription subscription : audience.subscriptions) {
+    private void toSubscriptions(TargetSnapshot snapshot) {
+        for (LiveSubscription subscription : snapshot.subscriptions) {
             offer(subscription);
         }
     }
@@ -113,7 +113,7 @@ final class LiveFanout {
         LiveGroup[] first = NO_GROUPS;
         Map<String, LiveGroup> merged = null;
         for (FilterTargets filter : filters) {
-            LiveGroup[] groups = filter.audience().groups;
+            LiveGroup[] groups = filter.snapshot().groups;
             if (first.length == 0) {
                 first = groups;
             } else if (groups.length > 0) {

@@ -19,22 +19,22 @@ class SilentPartitionsTest {
     private static final Refusal NO_ANSWER = Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "no answer");
 
     private final List<CompletableFuture<?>> probes = new ArrayList<>();
-    private final ConcurrencyLimit turns = new ConcurrencyLimit(1, Runnable::run);
+    private final ConcurrencyLimit limit = new ConcurrencyLimit(1, Runnable::run);
     private final SilentPartitions silent = new SilentPartitions(partition -> {
         probes.add(new CompletableFuture<>());
         return probes.get(probes.size() - 1);
     });
 
     private CompletableFuture<String> read(TopicPartition partition) {
-        return silent.call(partition, turns, () -> CompletableFuture.completedFuture("records"));
+        return silent.call(partition, limit, () -> CompletableFuture.completedFuture("records"));
     }
 
     @Test
     void shouldGiveTheTurnsToOthersAfterOneReadWithoutAnAnswer() {
         CompletableFuture<String> first = new CompletableFuture<>();
-        silent.call(STUCK, turns, () -> first);
+        silent.call(STUCK, limit, () -> first);
         List<CompletableFuture<String>> waiting = Stream.generate(
-                        () -> silent.call(STUCK, turns, CompletableFuture<String>::new))
+                        () -> silent.call(STUCK, limit, CompletableFuture<String>::new))
                 .limit(10)
                 .toList();
         CompletableFuture<String> healthy = read(HEALTHY);

@@ -21,7 +21,7 @@ final class FilterBatches<F, R> {
     /** The connection reads no further packet while so many filters wait. */
     static final int BATCH_FILTERS = 1_000;
 
-    private final MqttContext peer;
+    private final MqttContext context;
     private final Function<List<F>, List<CompletableFuture<R>>> change;
     private final Deque<Packet<F, R>> packets = new ArrayDeque<>(0);
     private int waitingFilters;
@@ -33,8 +33,8 @@ final class FilterBatches<F, R> {
         }
     }
 
-    FilterBatches(MqttContext peer, Function<List<F>, List<CompletableFuture<R>>> change) {
-        this.peer = peer;
+    FilterBatches(MqttContext context, Function<List<F>, List<CompletableFuture<R>>> change) {
+        this.context = context;
         this.change = change;
     }
 
@@ -49,11 +49,11 @@ final class FilterBatches<F, R> {
         packets.add(packet);
         if (packets.size() == 1) {
             // Earlier messages of the client arrive by a new subscription only as retained ones.
-            peer.answers.after(peer.session.settled(), none -> peer.connection.execute(this::nextBatch));
+            context.replyQueue.after(context.session.settled(), none -> context.connection.execute(this::nextBatch));
         }
         CompletableFuture<Void> sent = new CompletableFuture<>();
         answered = sent;
-        peer.answers.after(packet.done, refusal -> {
+        context.replyQueue.after(packet.done, refusal -> {
             if (refusal == null) {
                 answer.accept(packet.results);
             }
@@ -61,12 +61,12 @@ final class FilterBatches<F, R> {
         });
         waitingFilters += filters.size();
         if (waitingFilters >= BATCH_FILTERS) {
-            peer.connection.pauseUntil(sent);
+            context.connection.pauseUntil(sent);
         }
     }
 
     private void nextBatch() {
-        if (peer.isEnding()) {
+        if (context.isEnding()) {
             packets.forEach(packet -> packet.done.completeExceptionally(
                     Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "the connection ends")));
             return;
@@ -76,12 +76,12 @@ final class FilterBatches<F, R> {
                 .limit(BATCH_FILTERS)
                 .toList());
         CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-                .whenComplete((ok, failure) -> peer.connection.execute(() -> finished(results)));
+                .whenComplete((ok, failure) -> context.connection.execute(() -> finished(results)));
     }
 
     private void finished(List<CompletableFuture<R>> results) {
         waitingFilters -= results.size();
-        peer.countSubscriptions();
+        context.countSubscriptions();
         for (CompletableFuture<R> result : results) {
             Packet<F, R> packet = packets.element();
             packet.results.add(result);

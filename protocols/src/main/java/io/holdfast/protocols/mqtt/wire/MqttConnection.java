@@ -33,7 +33,7 @@ final class MqttConnection implements CommandConnection.Protocol {
     private @Nullable ReplyPackets replies;
 
     // Null until the client is connected.
-    private @Nullable MqttContext peer;
+    private @Nullable MqttContext context;
     private @Nullable MqttSession session;
 
     private boolean isRefused;
@@ -53,7 +53,7 @@ final class MqttConnection implements CommandConnection.Protocol {
 
     @Override
     public void loginTimedOut() {
-        if (peer == null) {
+        if (context == null) {
             refuse(ReasonCode.SERVER_UNAVAILABLE, "no session was opened in " + CONNECT_TIME_MAX.toSeconds() + " s");
         }
     }
@@ -61,7 +61,7 @@ final class MqttConnection implements CommandConnection.Protocol {
     @Override
     public int read(ByteBuf arrived) {
         isHeard = true;
-        if (peer != null && peer.isEnding()) {
+        if (context != null && context.isEnding()) {
             arrived.skipBytes(arrived.readableBytes());
             return 0;
         }
@@ -137,9 +137,9 @@ final class MqttConnection implements CommandConnection.Protocol {
     }
 
     private void open(ConnectPacket connect, ReplyPackets agreed) {
-        MqttOutput outbound = new MqttOutput(connection, agreed, shared, this::ended);
+        MqttOutput output = new MqttOutput(connection, agreed, shared, this::ended);
         CompletableFuture<ClientSession> opened =
-                shared.sessions().open(connection::context, connect.request(), outbound);
+                shared.sessions().open(connection::context, connect.request(), output);
         connection.pauseUntil(opened.whenCompleteAsync(
                 (result, failure) -> {
                     if (failure == null) {
@@ -158,7 +158,7 @@ final class MqttConnection implements CommandConnection.Protocol {
             started.closed();
             return;
         }
-        peer = started;
+        context = started;
         session = new MqttSession(started, connect.isBridge());
         started.send(connected(connect, agreed, opened.isResumed()));
         opened.start();
@@ -178,10 +178,10 @@ final class MqttConnection implements CommandConnection.Protocol {
     }
 
     private void fail(ReasonCode code, String detail) {
-        if (peer == null) {
+        if (context == null) {
             refuse(code, detail);
         } else {
-            peer.fail(code, detail);
+            context.fail(code, detail);
         }
     }
 
@@ -201,10 +201,10 @@ final class MqttConnection implements CommandConnection.Protocol {
     }
 
     private void ended(DisconnectReason why, String detail) {
-        if (peer == null) {
+        if (context == null) {
             refuse(ReasonCode.SERVER_BUSY, detail);
         } else {
-            peer.end(ReasonCode.of(why), detail);
+            context.end(ReasonCode.of(why), detail);
         }
     }
 
@@ -218,18 +218,18 @@ final class MqttConnection implements CommandConnection.Protocol {
 
     private void stop() {
         String detail = "connect to another node: this one stops";
-        if (peer == null) {
+        if (context == null) {
             refuse(ReasonCode.USE_ANOTHER_SERVER, detail);
         } else {
-            peer.end(ReasonCode.USE_ANOTHER_SERVER, detail);
+            context.end(ReasonCode.USE_ANOTHER_SERVER, detail);
         }
     }
 
     @Override
     public void closed() {
         isRefused = true;
-        if (peer != null) {
-            peer.closed();
+        if (context != null) {
+            context.closed();
         }
     }
 }

@@ -20,7 +20,7 @@ final class MqttContext {
     final CommandConnection connection;
     final ClientSession session;
     final ReplyPackets replies;
-    final MqttReplyQueue answers;
+    final MqttReplyQueue replyQueue;
     final GatewayMetrics metrics;
 
     private final String clientId;
@@ -37,7 +37,7 @@ final class MqttContext {
         this.connection = connection;
         this.session = session;
         this.replies = replies;
-        this.answers = new MqttReplyQueue(connection);
+        this.replyQueue = new MqttReplyQueue(connection);
         this.metrics = metrics;
         this.clientId = request.clientId();
         this.expirySeconds = request.expirySeconds();
@@ -67,7 +67,7 @@ final class MqttContext {
         if (expirySeconds == 0 && newExpiry > 0) {
             throw MqttError.violation("set a session expiry in CONNECT: DISCONNECT can only change it");
         }
-        answers.after(closeSession(publishWill, newExpiry), none -> connection.close());
+        replyQueue.after(closeSession(publishWill, newExpiry), none -> connection.close());
     }
 
     /** Ends the connection for an error. */
@@ -85,9 +85,9 @@ final class MqttContext {
 
     /** For a packet that gets no answer. The client sends it again on its next connection, and all later ones too. */
     void failInsteadOfAnswer(Refusal why) {
-        answers.discard();
+        replyQueue.discard();
         fail(ReasonCode.ofDisconnect(why), why.message());
-        answers.next(connection::close); // if the connection was ending already, its last packet is gone too
+        replyQueue.next(connection::close); // if the connection was ending already, its last packet is gone too
     }
 
     /** Sends the answers that wait, and then closes the connection. The will is published. */
@@ -102,13 +102,13 @@ final class MqttContext {
             }
             connection.close();
         };
-        answers.next(last);
+        replyQueue.next(last);
         connection.after(LAST_ANSWERS_TIME_MAX, last);
     }
 
     /** The socket has closed. */
     void closed() {
-        answers.discard();
+        replyQueue.discard();
         if (!isEnding) {
             closeSession(true, expirySeconds);
         }

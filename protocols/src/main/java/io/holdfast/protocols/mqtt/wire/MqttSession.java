@@ -18,14 +18,14 @@ final class MqttSession {
     private static final int STEP_BYTES_BEFORE_V5 = 4;
     private static final int DISCONNECT_BYTES_BEFORE_V5 = 2;
 
-    private final MqttContext peer;
+    private final MqttContext context;
     private final PublishHandler publishes;
     private final SubscribeHandler subscribes;
 
-    MqttSession(MqttContext peer, boolean isBridge) {
-        this.peer = peer;
-        this.publishes = new PublishHandler(peer);
-        this.subscribes = new SubscribeHandler(peer, isBridge);
+    MqttSession(MqttContext context, boolean isBridge) {
+        this.context = context;
+        this.publishes = new PublishHandler(context);
+        this.subscribes = new SubscribeHandler(context, isBridge);
     }
 
     /** Returns true, and pauses the connection, if the first packet must wait for changes of subscriptions. Acknowledgements never wait. */
@@ -35,7 +35,7 @@ final class MqttSession {
         if (turn.isDone() || (type >= MqttMessageType.PUBACK.value() && type <= MqttMessageType.PUBCOMP.value())) {
             return false;
         }
-        peer.connection.pauseUntil(turn);
+        context.connection.pauseUntil(turn);
         return true;
     }
 
@@ -44,7 +44,7 @@ final class MqttSession {
      * @throws Refusal if the core refuses a packet that has no answer
      */
     void handle(ByteBuf bytes) {
-        MqttMessage packet = MqttCodec.decode(bytes, peer.replies.version());
+        MqttMessage packet = MqttCodec.decode(bytes, context.replies.version());
         MqttMessageType type = packet.fixedHeader().messageType();
         switch (type) {
             case PUBLISH -> publishes.publish((MqttPublishMessage) packet);
@@ -54,11 +54,13 @@ final class MqttSession {
             }
             case SUBSCRIBE -> subscribes.subscribe((MqttSubscribeMessage) packet, bytes);
             case UNSUBSCRIBE -> subscribes.unsubscribe((MqttUnsubscribeMessage) packet);
-            case PINGREQ -> peer.answers.after(peer.session.settled(), none -> peer.send(peer.replies.pong()));
+            case PINGREQ ->
+                context.replyQueue.after(context.session.settled(), none -> context.send(context.replies.pong()));
             case DISCONNECT -> {
                 checkSizeBeforeV5(bytes, DISCONNECT_BYTES_BEFORE_V5);
                 var header = (MqttReasonCodeAndPropertiesVariableHeader) packet.variableHeader();
-                peer.leave(header.reasonCode() != ReasonCode.SUCCESS.value, Place.DISCONNECT.read(header.properties()));
+                context.leave(
+                        header.reasonCode() != ReasonCode.SUCCESS.value, Place.DISCONNECT.read(header.properties()));
             }
             default -> throw MqttError.violation("the node expects no " + type);
         }
@@ -66,7 +68,7 @@ final class MqttSession {
 
     /** The decoder reads a reason code in any version. */
     private void checkSizeBeforeV5(ByteBuf bytes, int size) {
-        if (!peer.replies.isV5() && bytes.readableBytes() > size) {
+        if (!context.replies.isV5() && bytes.readableBytes() > size) {
             throw MqttError.malformed("the packet has bytes after its last field");
         }
     }
@@ -81,13 +83,13 @@ final class MqttSession {
         DeliveryAck answer = answer(type, Byte.toUnsignedInt(header.reasonCode()) >= ReasonCode.FAILURE_MIN);
         boolean isKnown;
         try {
-            isKnown = peer.session.answered(packetId, answer);
+            isKnown = context.session.answered(packetId, answer);
         } catch (Refusal e) {
             throw MqttError.violation(e.message());
         }
         if (!isKnown && answer == DeliveryAck.RECEIVED) {
-            peer.send(
-                    peer.replies.step(MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, null));
+            context.send(context.replies.step(
+                    MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_IDENTIFIER_NOT_FOUND, null));
         }
     }
 

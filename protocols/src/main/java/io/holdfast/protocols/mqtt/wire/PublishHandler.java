@@ -18,15 +18,15 @@ final class PublishHandler {
     /** The receive maximum of a node. A client of an older version is not told, and waits instead. */
     static final int IN_FLIGHT_MAX = 1_024;
 
-    private final MqttContext peer;
+    private final MqttContext context;
     private final MqttTopicNames names = new MqttTopicNames();
 
     // Only in version 5.
     private final Set<Integer> uncompleted = new HashSet<>();
     private int unacknowledged;
 
-    PublishHandler(MqttContext peer) {
-        this.peer = peer;
+    PublishHandler(MqttContext context) {
+        this.context = context;
     }
 
     void publish(MqttPublishMessage packet) {
@@ -42,30 +42,30 @@ final class PublishHandler {
         try {
             subject = names.subject(name);
         } catch (MqttError e) {
-            if (qos == Qos.AT_MOST_ONCE || !peer.replies.isV5()) {
+            if (qos == Qos.AT_MOST_ONCE || !context.replies.isV5()) {
                 throw e;
             }
-            peer.answers.next(() -> answer(qos, packetId, e.code, e.detail));
+            context.replyQueue.next(() -> answer(qos, packetId, e.code, e.detail));
             return;
         }
         LiveMessage message = properties.toMessage(subject, ByteBufUtil.getBytes(packet.payload()));
         Publication publication =
                 new Publication(message, qos, packet.fixedHeader().isRetain());
-        peer.metrics.messagesIn().inc();
+        context.metrics.messagesIn().inc();
         switch (qos) {
-            case AT_MOST_ONCE -> peer.session.publish(publication);
-            case AT_LEAST_ONCE -> answerWhenStored(qos, packetId, peer.session.store(publication));
-            case EXACTLY_ONCE -> answerWhenStored(qos, packetId, peer.session.storeOnce(packetId, publication));
+            case AT_MOST_ONCE -> context.session.publish(publication);
+            case AT_LEAST_ONCE -> answerWhenStored(qos, packetId, context.session.store(publication));
+            case EXACTLY_ONCE -> answerWhenStored(qos, packetId, context.session.storeOnce(packetId, publication));
         }
-        CompletableFuture<Void> pause = peer.isEnding() ? null : peer.session.pause();
+        CompletableFuture<Void> pause = context.isEnding() ? null : context.session.pause();
         if (pause != null) {
-            peer.connection.holdUntil(pause, message.record().sizeInBytes());
-            peer.connection.pauseUntil(pause);
+            context.connection.holdUntil(pause, message.record().sizeInBytes());
+            context.connection.pauseUntil(pause);
         }
     }
 
     private void begin(Qos qos, int packetId) {
-        if (qos == Qos.AT_MOST_ONCE || !peer.replies.isV5()) {
+        if (qos == Qos.AT_MOST_ONCE || !context.replies.isV5()) {
             return;
         }
         if (qos == Qos.EXACTLY_ONCE) {
@@ -82,14 +82,14 @@ final class PublishHandler {
 
     /** Before version 5 an answer cannot refuse, and an acknowledgement would say that the message is stored. */
     private void answerWhenStored(Qos qos, int packetId, CompletableFuture<Void> stored) {
-        peer.answers.after(stored, refusal -> {
+        context.replyQueue.after(stored, refusal -> {
             if (refusal == null) {
                 answer(qos, packetId, ReasonCode.SUCCESS, null);
                 return;
             }
-            ReasonCode code = peer.replies.isV5() ? ReasonCode.ofAnswer(refusal) : null;
+            ReasonCode code = context.replies.isV5() ? ReasonCode.ofAnswer(refusal) : null;
             if (code == null) {
-                peer.failInsteadOfAnswer(refusal);
+                context.failInsteadOfAnswer(refusal);
             } else {
                 answer(qos, packetId, code, refusal.message());
             }
@@ -99,29 +99,29 @@ final class PublishHandler {
     private void answer(Qos qos, int packetId, ReasonCode code, @Nullable String problem) {
         if (qos == Qos.AT_LEAST_ONCE) {
             unacknowledged = Math.max(0, unacknowledged - 1);
-            peer.send(peer.replies.step(MqttMessageType.PUBACK, packetId, code, problem));
+            context.send(context.replies.step(MqttMessageType.PUBACK, packetId, code, problem));
             return;
         }
         if (code != ReasonCode.SUCCESS) {
             uncompleted.remove(packetId);
         }
-        peer.send(peer.replies.step(MqttMessageType.PUBREC, packetId, code, problem));
+        context.send(context.replies.step(MqttMessageType.PUBREC, packetId, code, problem));
     }
 
     void release(int packetId) {
-        CompletableFuture<Boolean> released = peer.session.release(packetId);
-        peer.answers.after(released, refusal -> {
+        CompletableFuture<Boolean> released = context.session.release(packetId);
+        context.replyQueue.after(released, refusal -> {
             if (refusal != null) {
-                peer.failInsteadOfAnswer(refusal);
+                context.failInsteadOfAnswer(refusal);
                 return;
             }
             uncompleted.remove(packetId);
             // A client that resumes repeats a release whose answer was lost. It would report a failure as a lost
             // message.
-            ReasonCode code = released.join() || peer.session.isResumed()
+            ReasonCode code = released.join() || context.session.isResumed()
                     ? ReasonCode.SUCCESS
                     : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
-            peer.send(peer.replies.step(MqttMessageType.PUBCOMP, packetId, code, null));
+            context.send(context.replies.step(MqttMessageType.PUBCOMP, packetId, code, null));
         });
     }
 }

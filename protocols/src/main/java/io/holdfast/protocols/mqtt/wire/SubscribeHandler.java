@@ -24,16 +24,16 @@ final class SubscribeHandler {
     private static final int RESERVED_OPTIONS = 0xC0;
     private static final int RESERVED_OPTIONS_BEFORE_V5 = 0xFC;
 
-    private final MqttContext peer;
+    private final MqttContext context;
     private final boolean isBridge;
     private final FilterBatches<ClientSubscription, Runnable> subscribing;
     private final FilterBatches<String, Boolean> unsubscribing;
 
-    SubscribeHandler(MqttContext peer, boolean isBridge) {
-        this.peer = peer;
+    SubscribeHandler(MqttContext context, boolean isBridge) {
+        this.context = context;
         this.isBridge = isBridge;
-        subscribing = new FilterBatches<>(peer, peer.session::subscribe);
-        unsubscribing = new FilterBatches<>(peer, peer.session::unsubscribe);
+        subscribing = new FilterBatches<>(context, context.session::subscribe);
+        unsubscribing = new FilterBatches<>(context, context.session::unsubscribe);
     }
 
     /** Completes when a packet of this type can be handled. */
@@ -75,7 +75,7 @@ final class SubscribeHandler {
 
     /** The decoder drops these bits. The packet ends with its filters, each after its length and before its options. */
     private void checkReservedOptions(List<MqttTopicSubscription> asked, ByteBuf bytes) {
-        int reserved = peer.replies.isV5() ? RESERVED_OPTIONS : RESERVED_OPTIONS_BEFORE_V5;
+        int reserved = context.replies.isV5() ? RESERVED_OPTIONS : RESERVED_OPTIONS_BEFORE_V5;
         int options = bytes.writerIndex() - 1;
         for (int i = asked.size() - 1; i >= 0; i--) {
             if ((bytes.getByte(options) & reserved) != 0) {
@@ -98,14 +98,14 @@ final class SubscribeHandler {
             }
             ReasonCode code = ReasonCode.ofAnswer(refusal);
             if (code == null) {
-                peer.failInsteadOfAnswer(refusal);
+                context.failInsteadOfAnswer(refusal);
                 return;
             }
             codes.add(code.value);
             problem = refusal.message();
         }
-        peer.send(peer.replies.subscribed(packetId, codes, problem));
-        if (!peer.isEnding()) {
+        context.send(context.replies.subscribed(packetId, codes, problem));
+        if (!context.isEnding()) {
             sendRetained.forEach(Runnable::run);
         }
     }
@@ -122,14 +122,14 @@ final class SubscribeHandler {
                     .findFirst()
                     .orElse(null);
             if (refusal != null) {
-                peer.failInsteadOfAnswer(refusal);
+                context.failInsteadOfAnswer(refusal);
                 return;
             }
             List<ReasonCode> codes = results.stream()
                     .map(CompletableFuture::join)
                     .map(existed -> existed ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED)
                     .toList();
-            peer.send(peer.replies.unsubscribed(packet.variableHeader().messageId(), codes));
+            context.send(context.replies.unsubscribed(packet.variableHeader().messageId(), codes));
         });
     }
 }

@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 /** Translates the commands of one open AMQP channel. {@link ChannelCommandQueue} calls it for one command at a time. On the event loop. */
 final class AmqpChannel {
     private final int number;
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final BrokerChannel broker;
     private final DeclarationCommands declarations;
-    private final PublisherConfirms publishes;
+    private final PublisherConfirms confirms;
     private final AmqpDeliveries deliveries;
     private final AmqpConsumers consumers;
     private @Nullable ChannelTransaction transaction;
 
     /** @param fail takes an error that belongs to no running command; never after {@link #close} */
-    AmqpChannel(int number, AmqpContext peer, BrokerSession session, Consumer<AmqpError> fail) {
+    AmqpChannel(int number, AmqpContext context, BrokerSession session, Consumer<AmqpError> fail) {
         this.number = number;
-        this.peer = peer;
-        this.broker = session.newChannel(peer.connection().consumers());
-        this.declarations = new DeclarationCommands(number, peer, session.declarations());
-        this.publishes = new PublisherConfirms(number, peer, broker, fail);
-        this.deliveries = new AmqpDeliveries(number, peer);
-        this.consumers = new AmqpConsumers(number, peer, broker, deliveries, fail);
+        this.context = context;
+        this.broker = session.newChannel(context.connection().consumers());
+        this.declarations = new DeclarationCommands(number, context, session.declarations());
+        this.confirms = new PublisherConfirms(number, context, broker, fail);
+        this.deliveries = new AmqpDeliveries(number, context);
+        this.consumers = new AmqpConsumers(number, context, broker, deliveries, fail);
     }
 
     /** Null, or what the command must wait for. */
@@ -38,10 +38,10 @@ final class AmqpChannel {
             case BASIC_ACK, BASIC_NACK, BASIC_REJECT, BASIC_QOS, BASIC_RECOVER, BASIC_RECOVER_ASYNC -> null;
             case CHANNEL_CLOSE, CONNECTION_CLOSE -> {
                 consumers.stop();
-                yield publishes.whenAnswered();
+                yield confirms.whenAnswered();
             }
             default -> {
-                CompletableFuture<Void> answered = publishes.whenAnswered();
+                CompletableFuture<Void> answered = confirms.whenAnswered();
                 yield answered == null ? broker.synced() : answered.thenCompose(done -> broker.synced());
             }
         };
@@ -60,7 +60,7 @@ final class AmqpChannel {
             case TX_ROLLBACK -> transaction().rollBack();
             case CHANNEL_FLOW -> flow(command.as(MethodFields.Flow.class));
             case ACCESS_REQUEST ->
-                peer.outbox()
+                context.output()
                         .send(AmqpOutput.method(number, AmqpMethod.ACCESS_REQUEST_OK)
                                 .uint16(1));
             case BASIC_CANCEL_OK -> {} // some clients answer a cancel notice
@@ -81,8 +81,8 @@ final class AmqpChannel {
             case BASIC_GET -> {
                 MethodFields.Get get = command.as(MethodFields.Get.class);
                 String queue = declarations.queueOrLast(get.queue());
-                yield AmqpErrors.about(Named.queue(peer, queue), broker.get(queue))
-                        .thenAcceptAsync(got -> deliveries.answerGet(got.orElse(null), get.noAck()), peer);
+                yield AmqpErrors.about(Named.queue(context, queue), broker.get(queue))
+                        .thenAcceptAsync(got -> deliveries.answerGet(got.orElse(null), get.noAck()), context);
             }
             case TX_COMMIT -> transaction().commit();
             default -> declarations.run(command);
@@ -98,9 +98,9 @@ final class AmqpChannel {
         if (publish.address().isImmediate()) {
             throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         }
-        peer.metrics().messagesIn().inc();
+        context.metrics().messagesIn().inc();
         if (transaction == null) {
-            publishes.publish(publish, command.bytes());
+            confirms.publish(publish, command.bytes());
         } else {
             transaction.publish(publish, command.bytes());
         }
@@ -120,7 +120,7 @@ final class AmqpChannel {
         }
         deliveries.take(0, true, (tag, held) -> held.settle(HeldMessage.Verdict.REQUEUE));
         if (command.method() == AmqpMethod.BASIC_RECOVER) {
-            peer.outbox().send(number, AmqpMethod.BASIC_RECOVER_OK);
+            context.output().send(number, AmqpMethod.BASIC_RECOVER_OK);
         }
     }
 
@@ -128,20 +128,20 @@ final class AmqpChannel {
         if (transaction != null) {
             throw AmqpError.precondition("cannot switch from tx to confirm mode");
         }
-        publishes.confirmFromNow();
+        confirms.confirmFromNow();
         if (!select.noWait()) {
-            peer.outbox().send(number, AmqpMethod.CONFIRM_SELECT_OK);
+            context.output().send(number, AmqpMethod.CONFIRM_SELECT_OK);
         }
     }
 
     private void selectTransactions() {
-        if (publishes.isConfirming()) {
+        if (confirms.isConfirming()) {
             throw AmqpError.precondition("cannot switch from confirm to tx mode");
         }
         if (transaction == null) {
-            transaction = new ChannelTransaction(number, peer, broker, deliveries, publishes);
+            transaction = new ChannelTransaction(number, context, broker, deliveries, confirms);
         }
-        peer.outbox().send(number, AmqpMethod.TX_SELECT_OK);
+        context.output().send(number, AmqpMethod.TX_SELECT_OK);
     }
 
     private ChannelTransaction transaction() {
@@ -155,13 +155,14 @@ final class AmqpChannel {
         if (!flow.isActive()) {
             throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "active=false");
         }
-        peer.outbox().send(AmqpOutput.method(number, AmqpMethod.CHANNEL_FLOW_OK).flag(true));
+        context.output()
+                .send(AmqpOutput.method(number, AmqpMethod.CHANNEL_FLOW_OK).flag(true));
     }
 
     /** Sends nothing more. Completes when the unacknowledged messages are back in their queues. */
     CompletableFuture<Void> close() {
         consumers.stop();
-        publishes.close();
+        confirms.close();
         if (transaction != null) {
             transaction.clear();
         }

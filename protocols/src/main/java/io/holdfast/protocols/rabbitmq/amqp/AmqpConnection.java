@@ -43,7 +43,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
     private final CommandConnection connection;
     private final AmqpGateway.Shared shared;
     private final BooleanSupplier isDraining;
-    private final AmqpOutput outbox;
+    private final AmqpOutput output;
     private final ContentMemory.Share memory;
     private final AmqpParser parser;
 
@@ -60,7 +60,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
         this.connection = connection;
         this.shared = shared;
         this.isDraining = isDraining;
-        this.outbox = new AmqpOutput(connection.output());
+        this.output = new AmqpOutput(connection.output());
         this.memory = shared.memory().newShare(connection.socket()::owner);
         this.parser = new AmqpParser(this::accept, shared.bodyBytesMax(), memory, connection::newBody);
     }
@@ -105,7 +105,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
         long header = arrived.readLong();
         if (header == AmqpHandshake.HEADER || header == AmqpHandshake.OLD_HEADER) {
             state = State.STARTING;
-            outbox.send(AmqpHandshake.start(shared.clusterId()));
+            output.send(AmqpHandshake.start(shared.clusterId()));
         } else {
             connection.output().answer(Longs.toByteArray(AmqpHandshake.HEADER));
             connection.close();
@@ -167,7 +167,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
                 fail(AmqpErrors.ofLogin(refusal, start.mechanism()));
             } else if (state == State.STARTING) {
                 state = State.TUNING;
-                outbox.send(AmqpHandshake.tune());
+                output.send(AmqpHandshake.tune());
             }
         });
     }
@@ -175,7 +175,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
     private void updateSecret(MethodFields.UpdateSecret update) {
         connection.logIn(new Credentials(user, update.secret().toStringUtf8()).authorization(), refusal -> {
             if (refusal == null) {
-                outbox.send(0, AmqpMethod.CONNECTION_UPDATE_SECRET_OK);
+                output.send(0, AmqpMethod.CONNECTION_UPDATE_SECRET_OK);
             } else {
                 fail(new AmqpError(ReplyCode.NOT_ALLOWED, "New secret was refused: " + refusal.message())
                         .in(AmqpMethod.CONNECTION_UPDATE_SECRET));
@@ -188,7 +188,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
                 "frame_max", chosen.frameBytesMax(), AmqpFrames.BYTES_MIN, AmqpFrames.BYTES_MAX);
         channelsMax = AmqpHandshake.negotiated("channel_max", chosen.channelsMax(), 1, AmqpFrames.CHANNELS_MAX);
         parser.limitFrames(frameBytes);
-        outbox.limitFrames(frameBytes);
+        output.limitFrames(frameBytes);
         if (chosen.heartbeatSeconds() > 0) {
             connection.every(Duration.ofSeconds(chosen.heartbeatSeconds()).dividedBy(2), this::beat);
         }
@@ -200,7 +200,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
             silentHalfIntervals = 0;
         }
         if (silentHalfIntervals++ < SILENT_HALF_INTERVALS_MAX) {
-            outbox.send(new AmqpFrameWriter().frame(AmqpFrames.HEARTBEAT, 0));
+            output.send(new AmqpFrameWriter().frame(AmqpFrames.HEARTBEAT, 0));
         } else {
             fail(new AmqpError(ReplyCode.CONNECTION_FORCED, "missed heartbeats from client"));
             connection.close();
@@ -229,10 +229,10 @@ final class AmqpConnection implements CommandConnection.Protocol {
     private void run(BrokerSession broker, String namespace) {
         state = State.RUNNING;
         parser.allowMessages();
-        AmqpContext peer = new AmqpContext(
-                connection, outbox, client, namespace, memory, shared.metrics(), new AtomicInteger(), this::fail);
-        session = new AmqpSession(peer, broker, channelsMax);
-        outbox.send(AmqpOutput.method(0, AmqpMethod.CONNECTION_OPEN_OK).shortText(""));
+        AmqpContext context = new AmqpContext(
+                connection, output, client, namespace, memory, shared.metrics(), new AtomicInteger(), this::fail);
+        session = new AmqpSession(context, broker, channelsMax);
+        output.send(AmqpOutput.method(0, AmqpMethod.CONNECTION_OPEN_OK).shortText(""));
     }
 
     /** Any thread. */
@@ -265,7 +265,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
         if (hasRefusedMessage) {
             return;
         }
-        outbox.confirmClose();
+        output.confirmClose();
         if (state != State.CLOSING) {
             state = State.CLOSING;
             connection.after(CLOSE_TIMEOUT, connection::close);
@@ -280,7 +280,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
         shared.metrics().errors().inc();
         state = State.CLOSING;
         hasRefusedMessage = error.method == AmqpMethod.BASIC_PUBLISH;
-        outbox.closeConnection(error);
+        output.closeConnection(error);
         connection.after(CLOSE_TIMEOUT, connection::close);
         endSession();
     }

@@ -26,7 +26,7 @@ final class AmqpConsumers {
     private static final int CONSUMER_BYTES = 2 << 10;
 
     private final int number;
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final BrokerChannel broker;
     private final AmqpDeliveries deliveries;
     private final Consumer<AmqpError> fail;
@@ -36,9 +36,13 @@ final class AmqpConsumers {
     private int prefetch = Credit.UNLIMITED;
 
     AmqpConsumers(
-            int number, AmqpContext peer, BrokerChannel broker, AmqpDeliveries deliveries, Consumer<AmqpError> fail) {
+            int number,
+            AmqpContext context,
+            BrokerChannel broker,
+            AmqpDeliveries deliveries,
+            Consumer<AmqpError> fail) {
         this.number = number;
-        this.peer = peer;
+        this.context = context;
         this.broker = broker;
         this.deliveries = deliveries;
         this.fail = fail;
@@ -49,7 +53,7 @@ final class AmqpConsumers {
             throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "prefetch_size!=0 (" + qos.prefetchBytes() + ")");
         }
         int messages = qos.prefetch() == 0 ? Credit.UNLIMITED : qos.prefetch();
-        peer.outbox().send(number, AmqpMethod.BASIC_QOS_OK);
+        context.output().send(number, AmqpMethod.BASIC_QOS_OK);
         if (qos.isGlobal()) {
             ofChannel.limit(messages);
         } else {
@@ -62,7 +66,7 @@ final class AmqpConsumers {
         if (byTag.containsKey(tag)) {
             throw new AmqpError(ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
         }
-        if (peer.consumers().get() == COUNT_MAX) {
+        if (context.consumers().get() == COUNT_MAX) {
             throw new AmqpError(
                     ReplyCode.NOT_ALLOWED, "reached maximum (" + COUNT_MAX + ") of consumers per connection");
         }
@@ -72,12 +76,12 @@ final class AmqpConsumers {
         Subscription subscription = new Subscription(tag, consume);
         List<Credit> credits = consume.noAck() ? List.of() : List.of(new Credit(prefetch), ofChannel);
         ConsumerOptions terms = new ConsumerOptions(tag, consume.isExclusive(), priority(queue, consume), credits);
-        peer.connection().socket().takeMemory(CONSUMER_BYTES);
+        context.connection().socket().takeMemory(CONSUMER_BYTES);
         byTag.put(tag, subscription);
-        peer.consumers().incrementAndGet();
-        peer.metrics().consumers().inc();
-        return AmqpErrors.about(Named.queue(peer, queue), broker.consume(queue, terms, subscription))
-                .thenAcceptAsync(subscription::started, peer);
+        context.consumers().incrementAndGet();
+        context.metrics().consumers().inc();
+        return AmqpErrors.about(Named.queue(context, queue), broker.consume(queue, terms, subscription))
+                .thenAcceptAsync(subscription::started, context);
     }
 
     private static int priority(String queue, MethodFields.Consume consume) {
@@ -103,11 +107,11 @@ final class AmqpConsumers {
                         send(AmqpMethod.BASIC_CANCEL_OK, cancel.tag());
                     }
                 },
-                peer);
+                context);
     }
 
     private void send(AmqpMethod method, String tag) {
-        peer.outbox().send(AmqpOutput.method(number, method).shortText(tag));
+        context.output().send(AmqpOutput.method(number, method).shortText(tag));
     }
 
     /** Sends no further message. The broker gets them back when its channel closes. */
@@ -147,15 +151,15 @@ final class AmqpConsumers {
         @Override
         public CompletableFuture<?> receive(List<HeldMessage> messages) {
             CompletableFuture<Void> next = new CompletableFuture<>();
-            peer.connection().loop().execute(() -> {
+            context.connection().loop().execute(() -> {
                 deliver(messages);
-                peer.outbox().whenRoom().thenRun(() -> next.complete(null));
+                context.output().whenRoom().thenRun(() -> next.complete(null));
             });
             return next;
         }
 
         private void deliver(List<HeldMessage> messages) {
-            if (hasEnded || !peer.connection().socket().channel().isActive()) {
+            if (hasEnded || !context.connection().socket().channel().isActive()) {
                 return;
             }
             try {
@@ -168,7 +172,7 @@ final class AmqpConsumers {
 
         @Override
         public void ended(Refusal cause) {
-            peer.execute(() -> {
+            context.execute(() -> {
                 if (!hasEnded) {
                     announce();
                     end();
@@ -183,8 +187,8 @@ final class AmqpConsumers {
                     fail.accept(AmqpError.precondition(
                             "delivery acknowledgement on channel " + number + " timed out: " + cause.message()));
                 case ERROR_REASON_QUEUE_NOT_FOUND -> {
-                    if (peer.client().wantsCancelNotices() && !isCancelling) {
-                        peer.outbox()
+                    if (context.client().wantsCancelNotices() && !isCancelling) {
+                        context.output()
                                 .send(AmqpOutput.method(number, AmqpMethod.BASIC_CANCEL)
                                         .shortText(tag)
                                         .flag(true));
@@ -203,9 +207,9 @@ final class AmqpConsumers {
             if (!hasEnded) {
                 hasEnded = true;
                 byTag.remove(tag);
-                peer.connection().socket().releaseMemory(CONSUMER_BYTES);
-                peer.consumers().decrementAndGet();
-                peer.metrics().consumers().dec();
+                context.connection().socket().releaseMemory(CONSUMER_BYTES);
+                context.consumers().decrementAndGet();
+                context.metrics().consumers().dec();
             }
         }
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 record AmqpContext(
         CommandConnection connection,
-        AmqpOutput outbox,
+        AmqpOutput output,
         AmqpHandshake.Client client,
         String namespace,
         ContentMemory.Share memory,

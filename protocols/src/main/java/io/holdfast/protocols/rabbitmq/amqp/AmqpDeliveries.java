@@ -17,13 +17,13 @@ final class AmqpDeliveries {
     private static final int PIECE_BYTES = 8 << 10;
 
     private final int number;
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final NavigableMap<Long, HeldMessage> unsettled = new TreeMap<>();
     private long lastTag;
 
-    AmqpDeliveries(int number, AmqpContext peer) {
+    AmqpDeliveries(int number, AmqpContext context) {
         this.number = number;
-        this.peer = peer;
+        this.context = context;
     }
 
     void deliver(String consumerTag, List<HeldMessage> messages, boolean noAck) {
@@ -31,20 +31,20 @@ final class AmqpDeliveries {
         for (HeldMessage held : messages) {
             BrokerMessage message = held.message();
             out.method(number, AmqpMethod.BASIC_DELIVER).shortText(consumerTag);
-            peer.outbox().addDelivery(number, envelope(out, held, message), message);
+            context.output().addDelivery(number, envelope(out, held, message), message);
             keep(held, message, noAck);
             if (out.size() >= PIECE_BYTES) {
-                peer.outbox().deliver(out);
+                context.output().deliver(out);
             }
         }
-        peer.outbox().deliver(out);
-        peer.metrics().messagesOut().inc(messages.size());
+        context.output().deliver(out);
+        context.metrics().messagesOut().inc(messages.size());
     }
 
     /** @param got null if the queue was empty */
     void answerGet(@Nullable Got got, boolean noAck) {
         if (got == null) {
-            peer.outbox()
+            context.output()
                     .send(AmqpOutput.method(number, AmqpMethod.BASIC_GET_EMPTY).shortText(""));
             return;
         }
@@ -53,13 +53,13 @@ final class AmqpDeliveries {
         AmqpFrameWriter out = envelope(AmqpOutput.method(number, AmqpMethod.BASIC_GET_OK), held, message);
         out.count(got.remaining());
         if (got.isCounted()) {
-            peer.outbox().addDelivery(number, out, message);
-            peer.outbox().deliver(out);
+            context.output().addDelivery(number, out, message);
+            context.output().deliver(out);
         } else {
-            peer.outbox().send(number, out, message);
+            context.output().send(number, out, message);
         }
         keep(held, message, noAck);
-        peer.metrics().messagesOut().inc();
+        context.metrics().messagesOut().inc();
     }
 
     private AmqpFrameWriter envelope(AmqpFrameWriter out, HeldMessage held, BrokerMessage message) {
@@ -72,7 +72,7 @@ final class AmqpDeliveries {
     private void keep(HeldMessage held, BrokerMessage message, boolean noAck) {
         held.passedOn();
         if (noAck) {
-            AutoAck.settle(held, message.body().size(), peer.connection().output());
+            AutoAck.settle(held, message.body().size(), context.connection().output());
         } else {
             unsettled.put(lastTag, held);
         }

@@ -18,12 +18,12 @@ final class AmqpErrors {
             String namespace,
             @Nullable String queue,
             @Nullable String exchange) {
-        static Named queue(AmqpContext peer, String name) {
-            return new Named(peer.namespace(), name, null);
+        static Named queue(AmqpContext context, String name) {
+            return new Named(context.namespace(), name, null);
         }
 
-        static Named exchange(AmqpContext peer, String name) {
-            return new Named(peer.namespace(), null, name);
+        static Named exchange(AmqpContext context, String name) {
+            return new Named(context.namespace(), null, name);
         }
 
         String describe(String kind, @Nullable String name) {

@@ -27,12 +27,12 @@ final class AmqpParser {
     private final int bodyBytesMax;
     private final ContentMemory.Share memory;
     private final IntFunction<PartialBody> bodies;
-    private final IntObjectMap<Arriving> arriving = new IntObjectHashMap<>();
+    private final IntObjectMap<PartialPublish> arriving = new IntObjectHashMap<>();
     private int frameBytesMax = FIRST_FRAME_BYTES_MAX;
     private boolean takesMessages;
 
     /** A publish whose message is not complete. */
-    private static final class Arriving {
+    private static final class PartialPublish {
         final MethodFields.Address address;
 
         @Nullable
@@ -48,7 +48,7 @@ final class AmqpParser {
         int headerBytes;
         int takenBytes;
 
-        Arriving(MethodFields.Address address) {
+        PartialPublish(MethodFields.Address address) {
             this.address = address;
         }
     }
@@ -139,7 +139,7 @@ final class AmqpParser {
         } else if (!takesMessages || channel == 0 || arriving.size() == AmqpFrames.CHANNELS_MAX) {
             throw new AmqpError(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'").in(method);
         } else {
-            Arriving message = new Arriving(address);
+            PartialPublish message = new PartialPublish(address);
             arriving.put(channel, message);
             if (arriving.size() > 1) {
                 take(message, payload.memoryBytes() + FREE_HEADER_BYTES);
@@ -148,7 +148,7 @@ final class AmqpParser {
     }
 
     private void header(int channel, WireReader payload) {
-        Arriving message = arriving.get(channel);
+        PartialPublish message = arriving.get(channel);
         if (message == null || message.header != null) {
             throw unexpected(channel, "content header");
         }
@@ -170,7 +170,7 @@ final class AmqpParser {
     }
 
     private void body(int channel, WireReader payload) {
-        Arriving message = arriving.get(channel);
+        PartialPublish message = arriving.get(channel);
         if (message == null || message.header == null) {
             throw unexpected(channel, "content body");
         }
@@ -191,7 +191,7 @@ final class AmqpParser {
         }
     }
 
-    private void collect(int channel, Arriving message, ContentHeader header, ByteBuf part) {
+    private void collect(int channel, PartialPublish message, ContentHeader header, ByteBuf part) {
         PartialBody body = message.body == null ? bodies.apply((int) header.bodyBytes()) : message.body;
         message.body = body;
         try {
@@ -204,7 +204,7 @@ final class AmqpParser {
         }
     }
 
-    private void take(Arriving message, int bytes) {
+    private void take(PartialPublish message, int bytes) {
         try {
             memory.take(bytes);
         } catch (Refusal e) {
@@ -220,7 +220,7 @@ final class AmqpParser {
         return AmqpErrors.of(cause, AmqpMethod.BASIC_PUBLISH);
     }
 
-    private void finish(int channel, Arriving whole, ContentHeader header, ByteString body) {
+    private void finish(int channel, PartialPublish whole, ContentHeader header, ByteString body) {
         forget(channel, whole);
         MethodFields.Address to = whole.address;
         BrokerMessage message =
@@ -230,7 +230,7 @@ final class AmqpParser {
                 new AmqpCommand(channel, AmqpMethod.BASIC_PUBLISH, new MethodFields.Publish(to, message), bytes));
     }
 
-    private void forget(int channel, Arriving message) {
+    private void forget(int channel, PartialPublish message) {
         arriving.remove(channel);
         if (message.takenBytes > 0) {
             memory.release(message.takenBytes);
@@ -238,7 +238,7 @@ final class AmqpParser {
     }
 
     private AmqpError unexpected(int channel, String got) {
-        Arriving message = arriving.get(channel);
+        PartialPublish message = arriving.get(channel);
         String expected = message == null ? "method frame" : message.header == null ? "content header" : "content body";
         AmqpError error =
                 new AmqpError(ReplyCode.UNEXPECTED_FRAME, "expected " + expected + ", got " + got + " frame instead");

@@ -11,61 +11,61 @@ import java.util.concurrent.CompletableFuture;
 final class AmqpSession {
     private static final int CHANNEL_BYTES = 2 << 10;
 
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final BrokerSession broker;
     private final int channelsMax;
     private final WaitingCommands waiting;
-    private final IntObjectMap<ChannelCommandQueue> lines = new IntObjectHashMap<>();
+    private final IntObjectMap<ChannelCommandQueue> channels = new IntObjectHashMap<>();
 
-    AmqpSession(AmqpContext peer, BrokerSession broker, int channelsMax) {
-        this.peer = peer;
+    AmqpSession(AmqpContext context, BrokerSession broker, int channelsMax) {
+        this.context = context;
         this.broker = broker;
         this.channelsMax = channelsMax;
-        this.waiting = new WaitingCommands(peer);
+        this.waiting = new WaitingCommands(context);
     }
 
     void accept(AmqpCommand command) {
         int number = command.channel();
-        ChannelCommandQueue line = lines.get(number);
-        if (line == null) {
-            if (lines.size() >= channelsMax) {
+        ChannelCommandQueue commands = channels.get(number);
+        if (commands == null) {
+            if (channels.size() >= channelsMax) {
                 throw new AmqpError(
                         ReplyCode.NOT_ALLOWED,
-                        "number of channels opened (" + lines.size() + ") has reached the negotiated channel_max ("
+                        "number of channels opened (" + channels.size() + ") has reached the negotiated channel_max ("
                                 + channelsMax + ")");
             }
             takeMemory(command);
-            line = new ChannelCommandQueue(number, peer, broker, waiting, () -> remove(number));
-            lines.put(number, line);
+            commands = new ChannelCommandQueue(number, context, broker, waiting, () -> remove(number));
+            channels.put(number, commands);
         }
-        line.accept(command);
+        commands.accept(command);
     }
 
     private void takeMemory(AmqpCommand cause) {
         try {
-            peer.connection().socket().takeMemory(CHANNEL_BYTES);
+            context.connection().socket().takeMemory(CHANNEL_BYTES);
         } catch (Refusal e) {
             throw AmqpErrors.of(e, cause.method());
         }
     }
 
     private void remove(int number) {
-        if (lines.remove(number) != null) {
-            peer.connection().socket().releaseMemory(CHANNEL_BYTES);
+        if (channels.remove(number) != null) {
+            context.connection().socket().releaseMemory(CHANNEL_BYTES);
         }
     }
 
     /** Completes when the channels have done their commands, and the broker has deleted the exclusive queues. */
     CompletableFuture<Void> finish(AmqpCommand close) {
-        CompletableFuture<?>[] finished = List.copyOf(lines.values()).stream()
-                .map(line -> line.finish(close))
+        CompletableFuture<?>[] finished = List.copyOf(channels.values()).stream()
+                .map(commands -> commands.finish(close))
                 .toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(finished).thenCompose(done -> broker.close());
     }
 
     /** Drops the commands that wait. */
     void abort() {
-        List.copyOf(lines.values()).forEach(ChannelCommandQueue::abort);
+        List.copyOf(channels.values()).forEach(ChannelCommandQueue::abort);
         broker.close();
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChannelCommandQueue {
     private final int number;
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final BrokerSession broker;
     private final WaitingCommands counted;
     private final Runnable onUnused;
@@ -32,9 +32,9 @@ final class ChannelCommandQueue {
 
     /** @param onUnused runs when the number has no channel and no commands */
     ChannelCommandQueue(
-            int number, AmqpContext peer, BrokerSession broker, WaitingCommands counted, Runnable onUnused) {
+            int number, AmqpContext context, BrokerSession broker, WaitingCommands counted, Runnable onUnused) {
         this.number = number;
-        this.peer = peer;
+        this.context = context;
         this.broker = broker;
         this.counted = counted;
         this.onUnused = onUnused;
@@ -102,11 +102,11 @@ final class ChannelCommandQueue {
     private @Nullable CompletableFuture<?> run(AmqpCommand command) {
         AmqpMethod method = command.method();
         if (command.channel() == 0) {
-            return closeChannel().thenRunAsync(() -> finished.complete(null), peer);
+            return closeChannel().thenRunAsync(() -> finished.complete(null), context);
         }
         if (isClosing) {
             if (method == AmqpMethod.CHANNEL_CLOSE) {
-                peer.outbox().send(number, AmqpMethod.CHANNEL_CLOSE_OK);
+                context.output().send(number, AmqpMethod.CHANNEL_CLOSE_OK);
             }
             isClosing = method != AmqpMethod.CHANNEL_CLOSE_OK;
             return null;
@@ -118,7 +118,7 @@ final class ChannelCommandQueue {
         return switch (method) {
             case CHANNEL_OPEN -> throw new AmqpError(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
             case CHANNEL_CLOSE ->
-                closeChannel().thenRunAsync(() -> peer.outbox().send(number, AmqpMethod.CHANNEL_CLOSE_OK), peer);
+                closeChannel().thenRunAsync(() -> context.output().send(number, AmqpMethod.CHANNEL_CLOSE_OK), context);
             default -> channel.run(command);
         };
     }
@@ -127,8 +127,9 @@ final class ChannelCommandQueue {
         if (method != AmqpMethod.CHANNEL_OPEN) {
             throw new AmqpError(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'");
         }
-        channel = new AmqpChannel(number, peer, broker, this::fail);
-        peer.outbox().send(AmqpOutput.method(number, AmqpMethod.CHANNEL_OPEN_OK).int32(0));
+        channel = new AmqpChannel(number, context, broker, this::fail);
+        context.output()
+                .send(AmqpOutput.method(number, AmqpMethod.CHANNEL_OPEN_OK).int32(0));
     }
 
     private void await(CompletableFuture<?> step, AmqpCommand cause) {
@@ -138,7 +139,7 @@ final class ChannelCommandQueue {
                         note(AmqpErrors.of(thrown, cause.method()));
                     }
                 },
-                peer));
+                context));
     }
 
     /** @param step completes on the event loop */
@@ -165,12 +166,12 @@ final class ChannelCommandQueue {
     /** The client learns of the error when the channel's messages are back in their queues, where it expects them. */
     private void closeFor(AmqpError error) {
         if (!error.code.isOfChannel()) {
-            peer.fail().accept(error);
+            context.fail().accept(error);
             return;
         }
-        peer.metrics().errors().inc();
+        context.metrics().errors().inc();
         isClosing = true;
-        await(closeChannel().thenRunAsync(() -> peer.outbox().closeChannel(number, error), peer));
+        await(closeChannel().thenRunAsync(() -> context.output().closeChannel(number, error), context));
     }
 
     private CompletableFuture<Void> closeChannel() {

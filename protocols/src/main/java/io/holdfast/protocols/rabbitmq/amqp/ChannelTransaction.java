@@ -17,10 +17,10 @@ final class ChannelTransaction {
     private static final int MESSAGE_BYTES = 256;
 
     private final int number;
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final BrokerChannel broker;
     private final AmqpDeliveries deliveries;
-    private final PublisherConfirms publishes;
+    private final PublisherConfirms confirms;
     private final List<MethodFields.Publish> published = new ArrayList<>();
     private final List<Settled> settled = new ArrayList<>();
     private long bytes;
@@ -29,15 +29,15 @@ final class ChannelTransaction {
 
     ChannelTransaction(
             int number,
-            AmqpContext peer,
+            AmqpContext context,
             BrokerChannel broker,
             AmqpDeliveries deliveries,
-            PublisherConfirms publishes) {
+            PublisherConfirms confirms) {
         this.number = number;
-        this.peer = peer;
+        this.context = context;
         this.broker = broker;
         this.deliveries = deliveries;
-        this.publishes = publishes;
+        this.confirms = confirms;
     }
 
     void publish(MethodFields.Publish publish, int fieldBytes) {
@@ -47,7 +47,7 @@ final class ChannelTransaction {
                     + " MiB, of which each message takes " + MESSAGE_BYTES
                     + " bytes more than its size, and each value in its headers " + WireReader.VALUE_BYTES);
         }
-        peer.memory().take(size);
+        context.memory().take(size);
         bytes += size;
         published.add(publish);
     }
@@ -69,7 +69,7 @@ final class ChannelTransaction {
         CompletableFuture<List<Published>> results = messages.isEmpty() && accepted.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
                 : broker.commit(messages, accepted);
-        return results.thenAcceptAsync(this::committed, peer);
+        return results.thenAcceptAsync(this::committed, context);
     }
 
     private void committed(List<Published> results) {
@@ -81,27 +81,27 @@ final class ChannelTransaction {
         for (int i = 0; i < published.size(); i++) {
             if (results.get(i) == Published.UNROUTED
                     && published.get(i).address().isMandatory()) {
-                publishes.sendBack(published.get(i).message());
+                confirms.sendBack(published.get(i).message());
             }
         }
         clear();
         if (results.contains(Published.REJECTED) || results.contains(Published.NOT_STORED)) {
             throw AmqpError.precondition("partial tx completion");
         }
-        peer.outbox().send(number, AmqpMethod.TX_COMMIT_OK);
+        context.output().send(number, AmqpMethod.TX_COMMIT_OK);
     }
 
     /** The deliveries stay with the client, which can settle them again. */
     void rollBack() {
         settled.forEach(one -> deliveries.restore(one.tag(), one.held()));
         clear();
-        peer.outbox().send(number, AmqpMethod.TX_ROLLBACK_OK);
+        context.output().send(number, AmqpMethod.TX_ROLLBACK_OK);
     }
 
     void clear() {
         published.clear();
         settled.clear();
-        peer.memory().release(bytes);
+        context.memory().release(bytes);
         bytes = 0;
     }
 }

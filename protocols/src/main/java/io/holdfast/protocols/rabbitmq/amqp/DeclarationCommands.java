@@ -16,13 +16,13 @@ final class DeclarationCommands {
     private static final String DELAYED = "x-delayed-message";
 
     private final int number;
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final BrokerDeclarations broker;
     private String lastQueue = "";
 
-    DeclarationCommands(int number, AmqpContext peer, BrokerDeclarations broker) {
+    DeclarationCommands(int number, AmqpContext context, BrokerDeclarations broker) {
         this.number = number;
-        this.peer = peer;
+        this.context = context;
         this.broker = broker;
     }
 
@@ -60,7 +60,7 @@ final class DeclarationCommands {
         String name = clean(declare.name());
         CompletableFuture<Void> done =
                 declare.isPassive() ? broker.checkExchange(name) : broker.declareExchange(exchange(name, declare));
-        return answer(Named.exchange(peer, name), done, declare.noWait(), AmqpMethod.EXCHANGE_DECLARE_OK);
+        return answer(Named.exchange(context, name), done, declare.noWait(), AmqpMethod.EXCHANGE_DECLARE_OK);
     }
 
     private static Exchange exchange(String name, MethodFields.DeclareExchange declare) {
@@ -91,7 +91,7 @@ final class DeclarationCommands {
     private CompletableFuture<?> deleteExchange(MethodFields.DeleteExchange delete) {
         String name = clean(delete.name());
         CompletableFuture<Void> done = broker.deleteExchange(name, delete.ifUnused());
-        return answer(Named.exchange(peer, name), done, delete.noWait(), AmqpMethod.EXCHANGE_DELETE_OK);
+        return answer(Named.exchange(context, name), done, delete.noWait(), AmqpMethod.EXCHANGE_DELETE_OK);
     }
 
     private CompletableFuture<?> bind(MethodFields.Bind bind, boolean isOfQueue, boolean adds, AmqpMethod ok) {
@@ -106,12 +106,12 @@ final class DeclarationCommands {
         } else {
             binding.setExchange(clean(bind.destination()));
         }
-        Named named = new Named(peer.namespace(), isOfQueue ? binding.getQueue() : null, source);
+        Named named = new Named(context.namespace(), isOfQueue ? binding.getQueue() : null, source);
         return answer(named, adds ? broker.bind(binding.build()) : broker.unbind(binding.build()), bind.noWait(), ok);
     }
 
     private CompletableFuture<?> answer(Named named, CompletableFuture<Void> call, boolean noWait, AmqpMethod ok) {
-        return AmqpErrors.about(named, call).thenRunAsync(() -> send(noWait, AmqpOutput.method(number, ok)), peer);
+        return AmqpErrors.about(named, call).thenRunAsync(() -> send(noWait, AmqpOutput.method(number, ok)), context);
     }
 
     private CompletableFuture<?> declareQueue(MethodFields.DeclareQueue declare) {
@@ -125,8 +125,8 @@ final class DeclarationCommands {
                         .setAutoDelete(declare.isAutoDelete())
                         .putAllArguments(declare.arguments())
                         .build());
-        return AmqpErrors.about(Named.queue(peer, name), declared)
-                .thenAcceptAsync(queue -> declared(queue, declare.noWait()), peer);
+        return AmqpErrors.about(Named.queue(context, name), declared)
+                .thenAcceptAsync(queue -> declared(queue, declare.noWait()), context);
     }
 
     private void declared(Declared queue, boolean noWait) {
@@ -152,14 +152,14 @@ final class DeclarationCommands {
 
     private CompletableFuture<?> answerCount(
             String queue, CompletableFuture<Long> call, boolean noWait, AmqpMethod ok) {
-        return AmqpErrors.about(Named.queue(peer, queue), call)
+        return AmqpErrors.about(Named.queue(context, queue), call)
                 .thenAcceptAsync(
-                        count -> send(noWait, AmqpOutput.method(number, ok).count(count)), peer);
+                        count -> send(noWait, AmqpOutput.method(number, ok).count(count)), context);
     }
 
     private void send(boolean noWait, AmqpFrameWriter answer) {
         if (!noWait) {
-            peer.outbox().send(answer);
+            context.output().send(answer);
         }
     }
 }

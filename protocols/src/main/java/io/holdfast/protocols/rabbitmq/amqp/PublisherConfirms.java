@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublisherConfirms {
     private final int number;
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private final BrokerChannel broker;
     private final Consumer<AmqpError> fail;
     /** The oldest message without a result, and all later ones that are to be confirmed. */
@@ -71,14 +71,14 @@ final class PublisherConfirms {
                 decided.add(this);
             }
             if (isFirst) {
-                peer.execute(PublisherConfirms.this::answer);
+                context.execute(PublisherConfirms.this::answer);
             }
         }
     }
 
-    PublisherConfirms(int number, AmqpContext peer, BrokerChannel broker, Consumer<AmqpError> fail) {
+    PublisherConfirms(int number, AmqpContext context, BrokerChannel broker, Consumer<AmqpError> fail) {
         this.number = number;
-        this.peer = peer;
+        this.context = context;
         this.broker = broker;
         this.fail = fail;
     }
@@ -99,7 +99,7 @@ final class PublisherConfirms {
             unconfirmed.add(pending);
         }
         undecided++;
-        peer.connection().holdUntil(result, fieldBytes);
+        context.connection().holdUntil(result, fieldBytes);
         result.whenComplete(pending);
         if (result.isCompletedExceptionally()) {
             AmqpError error = answerDecided();
@@ -145,11 +145,11 @@ final class PublisherConfirms {
         for (Pending pending : results) {
             Throwable failure = pending.failure;
             if (pending.sequence == 0 && pending.result == Published.NOT_STORED) {
-                error = AmqpErrors.notStored(Named.exchange(peer, pending.exchange));
+                error = AmqpErrors.notStored(Named.exchange(context, pending.exchange));
             } else if (failure == null) {
                 answerSpecial(pending);
             } else if (error == null) {
-                error = AmqpErrors.of(failure, Named.exchange(peer, pending.exchange))
+                error = AmqpErrors.of(failure, Named.exchange(context, pending.exchange))
                         .in(AmqpMethod.BASIC_PUBLISH);
             }
         }
@@ -196,7 +196,7 @@ final class PublisherConfirms {
     }
 
     private void send(AmqpMethod answer, long sequence, boolean isMultiple) {
-        peer.outbox().send(AmqpOutput.method(number, answer).int64(sequence).flag(isMultiple));
+        context.output().send(AmqpOutput.method(number, answer).int64(sequence).flag(isMultiple));
     }
 
     /** Returns a mandatory message for which no queue was bound. */
@@ -206,7 +206,7 @@ final class PublisherConfirms {
                 .shortText(ReplyCode.NO_ROUTE.name())
                 .shortText(message.exchange())
                 .shortText(message.routingKey());
-        peer.outbox().send(number, method, message);
+        context.output().send(number, method, message);
     }
 
     void close() {

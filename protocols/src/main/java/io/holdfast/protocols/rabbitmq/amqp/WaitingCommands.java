@@ -15,7 +15,7 @@ final class WaitingCommands {
     /** The memory of a command besides its bytes. */
     private static final int COMMAND_BYTES = 256;
 
-    private final AmqpContext peer;
+    private final AmqpContext context;
     private long bytes;
     private @Nullable CompletableFuture<Void> pause;
     private boolean isChecking;
@@ -24,22 +24,22 @@ final class WaitingCommands {
     /** @param left completes when the command waits no longer */
     record Entry(AmqpCommand command, CompletableFuture<Void> left) {}
 
-    WaitingCommands(AmqpContext peer) {
-        this.peer = peer;
+    WaitingCommands(AmqpContext context) {
+        this.context = context;
     }
 
     /** Only while the connection reads the command. */
     Entry add(AmqpCommand command) {
         Entry entry = new Entry(command, new CompletableFuture<>());
-        peer.connection().holdUntil(entry.left, command.bytes());
+        context.connection().holdUntil(entry.left, command.bytes());
         bytes += command.bytes() + COMMAND_BYTES;
         if (bytes > BYTES_MAX && pause == null) {
             CompletableFuture<Void> begun = new CompletableFuture<>();
             pause = begun;
-            peer.connection().pauseUntil(begun);
-            if (!isChecking && peer.client().wantsBlockedNotices()) {
+            context.connection().pauseUntil(begun);
+            if (!isChecking && context.client().wantsBlockedNotices()) {
                 isChecking = true;
-                peer.connection().every(CHECK_PERIOD, this::check);
+                context.connection().every(CHECK_PERIOD, this::check);
             }
         }
         return entry;
@@ -51,7 +51,7 @@ final class WaitingCommands {
         CompletableFuture<Void> ended = pause;
         if (ended != null && bytes <= BYTES_MAX / 2) {
             if (checksInPause >= 2) {
-                peer.outbox().send(0, AmqpMethod.CONNECTION_UNBLOCKED);
+                context.output().send(0, AmqpMethod.CONNECTION_UNBLOCKED);
             }
             checksInPause = 0;
             pause = null;
@@ -61,7 +61,7 @@ final class WaitingCommands {
 
     private void check() {
         if (pause != null && ++checksInPause == 2) {
-            peer.outbox()
+            context.output()
                     .send(AmqpOutput.method(0, AmqpMethod.CONNECTION_BLOCKED)
                             .shortText("earlier messages are not stored yet, or a rate limit applies"));
         }

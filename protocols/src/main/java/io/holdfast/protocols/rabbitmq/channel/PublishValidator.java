@@ -29,7 +29,7 @@ final class PublishValidator {
     private final BrokerContext parts;
     private final String namespace;
     private final TopicSender sender;
-    private final PublishPermissions permits;
+    private final PublishPermissions permissions;
     private final boolean isCounted;
 
     PublishValidator(
@@ -42,7 +42,7 @@ final class PublishValidator {
         this.parts = parts;
         this.namespace = namespace;
         this.sender = sender;
-        permits = new PublishPermissions(parts, contexts, sender, namespace);
+        permissions = new PublishPermissions(parts, contexts, sender, namespace);
     }
 
     /**
@@ -55,7 +55,7 @@ final class PublishValidator {
         List<String> all = RoutingKeys.of(message);
         List<Subject> inboxes = new ArrayList<>();
         List<String> keys = message.exchange().isEmpty() ? withoutInboxes(all, inboxes) : all;
-        permits.check(message, keys);
+        permissions.check(message, keys);
         return (parts.copies().staysOnNode(namespace, message.exchange(), keys)
                         ? CompletableFuture.<Void>completedFuture(null)
                         : proof)
@@ -94,7 +94,7 @@ final class PublishValidator {
     private MessageRoute route(BrokerMessage message, List<String> keys) {
         MessageRoute route = parts.copies().route(namespace, message.exchange(), keys, message.headers());
         boolean passesSubjects = route.reachesSubjects() || route.reachesSubjectsDelayed();
-        return !passesSubjects || keys.stream().allMatch(permits::mayUseKey)
+        return !passesSubjects || keys.stream().allMatch(permissions::mayUseKey)
                 ? route
                 : parts.copies().routeWithoutSubscribers(namespace, message.exchange(), keys, message.headers());
     }
@@ -109,7 +109,7 @@ final class PublishValidator {
                 message,
                 route,
                 made,
-                (subject, home) -> permits.allow(subject, home, isDirect));
+                (subject, home) -> permissions.allow(subject, home, isDirect));
         inboxes.forEach(inbox -> copies.add(
                 new MessageCopy.Live(new LiveMessage(inbox, SubjectCopies.replyTo(message), made.record()))));
         checkSize(made.record(), copies);

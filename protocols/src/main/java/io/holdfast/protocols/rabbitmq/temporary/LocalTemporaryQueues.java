@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
 /** The temporary AMQP and STOMP queues of this node. Each exists from its first use until its declaration is gone. Any thread. */
 final class LocalTemporaryQueues implements AutoCloseable {
     private final QueueRows rows;
-    private final QueueContext surroundings;
+    private final QueueContext context;
     private final Map<Long, MemoryQueue> byId = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    LocalTemporaryQueues(QueueRows rows, QueueContext surroundings) {
+    LocalTemporaryQueues(QueueRows rows, QueueContext context) {
         this.rows = rows;
-        this.surroundings = surroundings;
-        surroundings.metrics().gauge("queues", byId::size);
+        this.context = context;
+        context.metrics().gauge("queues", byId::size);
     }
 
     /** Null if this node has no such queue. */
@@ -30,8 +30,7 @@ final class LocalTemporaryQueues implements AutoCloseable {
             return null;
         }
         MemoryQueue queue = byId.computeIfAbsent(
-                id,
-                any -> new MemoryQueue(row.getDeclaration(), rows.takeDeclarer(row), surroundings, () -> delete(row)));
+                id, any -> new MemoryQueue(row.getDeclaration(), rows.takeDeclarer(row), context, () -> delete(row)));
         // The news of its removal can have come before the queue was in the map.
         if (row(namespace, name, id) == null) {
             removed(id);

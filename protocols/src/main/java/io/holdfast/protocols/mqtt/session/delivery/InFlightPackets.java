@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The deliveries that an MQTT client has not finished acknowledging, by packet id. It does not keep their content. One thread at a time. */
 final class InFlightPackets {
     /** However many the client takes. */
-    static final int FLIGHTS_MAX = 256;
+    static final int IN_FLIGHT_MAX = 256;
 
     private static final int PACKET_ID_MAX = 65_535;
 
@@ -44,7 +44,7 @@ final class InFlightPackets {
     }
 
     InFlightPackets(int receiveMax, DeliveryProgress stored) {
-        window = Math.min(receiveMax, FLIGHTS_MAX);
+        window = Math.min(receiveMax, IN_FLIGHT_MAX);
         lastPacketId = stored.getLastPacketId();
         for (StoredFlight one : stored.getFlightsList()) {
             Flight flight = new Flight(

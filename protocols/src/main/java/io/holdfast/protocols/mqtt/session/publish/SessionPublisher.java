@@ -31,7 +31,7 @@ public final class SessionPublisher {
     private final RouterSession session;
     private final DurableMessages kept;
     private final SessionListener listener;
-    private final PublishQueue line;
+    private final PublishQueue queue;
     private final String clientId;
     private final long epoch;
     private long sequence;
@@ -46,7 +46,7 @@ public final class SessionPublisher {
         this.session = session;
         this.kept = session.kept();
         this.listener = listener;
-        this.line = new PublishQueue(
+        this.queue = new PublishQueue(
                 listener.thread(), new SubjectOrder(owned.earlierWills(), kept::delivered), repeatsRefused);
         this.clientId = owned.clientId();
         this.epoch = owned.epoch();
@@ -56,14 +56,14 @@ public final class SessionPublisher {
     public void publish(Publication publication) {
         PublishContext.checkRetain(session, publication.message().subject(), publication.retain());
         Subject subject = publication.message().subject();
-        if (!publication.retain() && line.tryPass(subject)) {
+        if (!publication.retain() && queue.tryPass(subject)) {
             publishNow(publication);
             return;
         }
         LogRecord stored = PublishHeaders.toStored(publication, clientId);
         int bytes = kept.check(subject, stored);
         CompletableFuture<Void> retained = publication.retain() ? publishing.retain(subject, stored, nextTurn()) : DONE;
-        CompletableFuture<Void> delivered = line.add(
+        CompletableFuture<Void> delivered = queue.add(
                         subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), () -> {
                             publishNow(publication);
                             return retained;
@@ -121,7 +121,7 @@ public final class SessionPublisher {
 
     /** Later messages do not overtake one that needs no step: it is refused, or a duplicate whose first copy may still wait. */
     public CompletableFuture<Void> await(Publication publication, CompletableFuture<Void> result) {
-        return line.add(publication.message().subject(), publication.qos(), 0, DONE, () -> result);
+        return queue.add(publication.message().subject(), publication.qos(), 0, DONE, () -> result);
     }
 
     private int admit(Subject subject, LogRecord stored) {
@@ -139,12 +139,12 @@ public final class SessionPublisher {
             Supplier<CompletableFuture<Void>> step) {
         Subject subject = publication.message().subject();
         if (!publication.retain()) {
-            return line.add(subject, publication.qos(), bytes, ready, step);
+            return queue.add(subject, publication.qos(), bytes, ready, step);
         }
         Turn turn = nextTurn();
         CompletableFuture<Void> retained = publishing.retain(subject, stored, turn);
         CompletableFuture<Void> delivered =
-                line.add(subject, publication.qos(), bytes, CompletableFuture.allOf(ready, retained), step);
+                queue.add(subject, publication.qos(), bytes, CompletableFuture.allOf(ready, retained), step);
         publishing.delivering(subject, delivered);
         return delivered.exceptionallyCompose(failure -> {
             Refusal refusal = Errors.refusal(failure);
@@ -164,11 +164,11 @@ public final class SessionPublisher {
     /** Null if the client may publish more. Otherwise stop reading until the future completes. It never fails. */
     public @Nullable CompletableFuture<Void> pause() {
         CompletableFuture<Void> forRouter = session.pause();
-        CompletableFuture<Void> forLine = line.room();
-        if (forLine == null || forRouter == null) {
-            return forLine == null ? forRouter : forLine;
+        CompletableFuture<Void> forQueue = queue.room();
+        if (forQueue == null || forRouter == null) {
+            return forQueue == null ? forRouter : forQueue;
         }
-        return CompletableFuture.allOf(forRouter, forLine);
+        return CompletableFuture.allOf(forRouter, forQueue);
     }
 
     /**
@@ -176,6 +176,6 @@ public final class SessionPublisher {
      * for the call of {@code receive}. Never fails.
      */
     public CompletableFuture<Void> settled() {
-        return line.afterAll(kept::stored);
+        return queue.afterAll(kept::stored);
     }
 }

@@ -63,10 +63,10 @@ final class SessionPositions {
                 }
             }
         }
-        for (StoredFlight flight : progress.getFlightsList()) {
-            if (!flight.getReleased() && topicIds.contains(flight.getTopicId())) {
-                flights(GroupId.ofPartition(flight.getTopicId(), flight.getPartition()))
-                        .add(flight.getOffset());
+        for (StoredFlight unacked : progress.getFlightsList()) {
+            if (!unacked.getReleased() && topicIds.contains(unacked.getTopicId())) {
+                flights(GroupId.ofPartition(unacked.getTopicId(), unacked.getPartition()))
+                        .add(unacked.getOffset());
             }
         }
     }

@@ -99,8 +99,8 @@ final class ExportedRows {
                                 && isQos(one.getFormerQos())
                                 && isTime(one.getSinceMs()))
                 && SessionParts.progress(row).getFlightsList().stream()
-                        .allMatch(flight -> isQos(flight.getQos())
-                                && Range.closed(1, 0xFFFF).contains(flight.getPacketId()));
+                        .allMatch(unacked -> isQos(unacked.getQos())
+                                && Range.closed(1, 0xFFFF).contains(unacked.getPacketId()));
     }
 
     private static boolean isQos(int level) {
@@ -137,12 +137,12 @@ final class ExportedRows {
                 .clearPositions()
                 .addAllPositions(moved(before.getPositionsList(), topics))
                 .clearFlights();
-        for (StoredFlight flight : before.getFlightsList()) {
-            Topic topic = topics.get(flight.getTopicId());
-            if (topic != null && flight.getOffset() < end(topic, flight.getPartition())) {
-                progress.addFlights(flight.toBuilder().setTopicId(topic.id));
-            } else if (flight.getTopicId() == 0 || flight.getReleased()) { // a release needs no record
-                progress.addFlights(flight.toBuilder().clearTopicId());
+        for (StoredFlight unacked : before.getFlightsList()) {
+            Topic topic = topics.get(unacked.getTopicId());
+            if (topic != null && unacked.getOffset() < end(topic, unacked.getPartition())) {
+                progress.addFlights(unacked.toBuilder().setTopicId(topic.id));
+            } else if (unacked.getTopicId() == 0 || unacked.getReleased()) { // a release needs no record
+                progress.addFlights(unacked.toBuilder().clearTopicId());
             }
         }
         return row.setProgress(progress.build().toByteString()).build();

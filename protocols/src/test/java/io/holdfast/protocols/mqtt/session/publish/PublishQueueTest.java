@@ -21,7 +21,7 @@ class PublishQueueTest {
     private final CompletableFuture<Void> will = new CompletableFuture<>();
     private final CompletableFuture<Void> delivered = new CompletableFuture<>();
     private final SubjectOrder turns = new SubjectOrder(Map.of(OF_WILL, () -> will), () -> delivered);
-    private PublishQueue line = new PublishQueue(Runnable::run, turns, false);
+    private PublishQueue queue = new PublishQueue(Runnable::run, turns, false);
     private final List<String> taken = new ArrayList<>();
 
     @Test
@@ -45,9 +45,9 @@ class PublishQueueTest {
     void shouldGoOnAfterAMessageThatIsRefusedAndPauseUntilThen() {
         CompletableFuture<Void> ready = new CompletableFuture<>();
         CompletableFuture<Void> refused = add("1", 1, ready);
-        assertThat(line.room()).isNull();
+        assertThat(queue.room()).isNull();
         add("2", PublishQueue.BYTES_MAX, DONE);
-        CompletableFuture<Void> room = line.room();
+        CompletableFuture<Void> room = queue.room();
         assertThat(room).isNotDone();
 
         ready.completeExceptionally(Refusal.invalid("no"));
@@ -75,18 +75,18 @@ class PublishQueueTest {
 
     @Test
     void shouldStopAfterAnyRefusalOfWhichTheClientCannotLearn() {
-        line = new PublishQueue(Runnable::run, turns, true);
+        queue = new PublishQueue(Runnable::run, turns, true);
 
         addRepeatable("1", CompletableFuture.failedFuture(Refusal.of(ErrorReason.ERROR_REASON_TOPIC_FULL, "full")));
 
         assertThat(addRepeatable("2", DONE)).isCompletedExceptionally();
-        assertThat(line.tryPass(A)).isFalse();
+        assertThat(queue.tryPass(A)).isFalse();
     }
 
     @Test
     void shouldHoldOnlyTheSubjectOfAnEarlierWill() {
-        assertThat(List.of(line.tryPass(A), line.tryPass(OF_WILL))).containsExactly(true, false);
-        CompletableFuture<Void> online = line.add(OF_WILL, Qos.AT_LEAST_ONCE, 1, DONE, () -> DONE);
+        assertThat(List.of(queue.tryPass(A), queue.tryPass(OF_WILL))).containsExactly(true, false);
+        CompletableFuture<Void> online = queue.add(OF_WILL, Qos.AT_LEAST_ONCE, 1, DONE, () -> DONE);
         assertThat(online).isNotDone();
 
         will.complete(null);
@@ -96,7 +96,7 @@ class PublishQueueTest {
 
     @Test
     void shouldStoreAMessageWhenOtherNodesHaveTheLiveOneBeforeIt() {
-        line.tryPass(A);
+        queue.tryPass(A);
         addRepeatable("stored", DONE);
         assertThat(taken).isEmpty();
 
@@ -106,10 +106,10 @@ class PublishQueueTest {
     }
 
     private CompletableFuture<Void> addRepeatable(String name, CompletableFuture<Void> ready) {
-        return line.add(A, Qos.AT_LEAST_ONCE, 1, ready, () -> DONE.thenRun(() -> taken.add(name)));
+        return queue.add(A, Qos.AT_LEAST_ONCE, 1, ready, () -> DONE.thenRun(() -> taken.add(name)));
     }
 
     private CompletableFuture<Void> add(String name, int bytes, CompletableFuture<Void> ready) {
-        return line.add(A, Qos.AT_MOST_ONCE, bytes, ready, () -> DONE.thenRun(() -> taken.add(name)));
+        return queue.add(A, Qos.AT_MOST_ONCE, bytes, ready, () -> DONE.thenRun(() -> taken.add(name)));
     }
 }

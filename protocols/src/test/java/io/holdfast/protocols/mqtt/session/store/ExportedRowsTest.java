@@ -31,10 +31,10 @@ class ExportedRowsTest {
                 .setProgress(DeliveryProgress.newBuilder()
                         .addPositions(offsets(1, 5, 25, 7))
                         .addPositions(offsets(2, 9))
-                        .addFlights(flight(1, 1, 4))
-                        .addFlights(flight(2, 1, 10))
-                        .addFlights(flight(3, 2, 0).setReleased(true))
-                        .addFlights(flight(4, 2, 0))
+                        .addFlights(unacked(1, 1, 4))
+                        .addFlights(unacked(2, 1, 10))
+                        .addFlights(unacked(3, 2, 0).setReleased(true))
+                        .addFlights(unacked(4, 2, 0))
                         .build()
                         .toByteString())
                 .build();
@@ -48,8 +48,8 @@ class ExportedRowsTest {
         assertThat(SessionParts.progress(restored).getPositionsList()).containsExactly(offsets(8, 5, 20));
         assertThat(SessionParts.progress(restored).getFlightsList())
                 .containsExactly(
-                        flight(1, 8, 4).build(),
-                        flight(3, 0, 0).setReleased(true).build());
+                        unacked(1, 8, 4).build(),
+                        unacked(3, 0, 0).setReleased(true).build());
     }
 
     @Test
@@ -96,7 +96,7 @@ class ExportedRowsTest {
                 .build();
     }
 
-    private static StoredFlight.Builder flight(int packetId, long topicId, long offset) {
+    private static StoredFlight.Builder unacked(int packetId, long topicId, long offset) {
         return StoredFlight.newBuilder()
                 .setPacketId(packetId)
                 .setQos(2)
