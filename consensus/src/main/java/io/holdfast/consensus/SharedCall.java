@@ -36,16 +36,8 @@ public final class SharedCall<T> {
         return mine;
     }
 
-    private CompletableFuture<T> attempt() {
-        try {
-            return call.get();
-        } catch (RuntimeException e) { // otherwise the callers would wait forever
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
     private void start(CompletableFuture<T> asked) {
-        attempt().whenComplete((answer, failure) -> {
+        FutureFailures.caught(call).whenComplete((answer, failure) -> {
             CompletableFuture<T> waiting;
             synchronized (this) {
                 waiting = next;

@@ -5,6 +5,7 @@ import io.holdfast.consensus.WakeUps;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.security.UserRates;
+import io.holdfast.node.task.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -35,7 +36,7 @@ public final class GatewayConnection {
     private final Channel channel;
     private final ConnectionLogin login;
     private final UserRates rates;
-    private final OrderedTasks inOrder;
+    private final SerialExecutor inOrder;
     private final IncomingFrames frames;
     private final Protocol protocol;
     /** Completes when the last request may begin. */
@@ -92,7 +93,7 @@ public final class GatewayConnection {
         this.channel = socket.channel();
         this.login = new ConnectionLogin(socket, logins);
         this.rates = rates;
-        this.inOrder = new OrderedTasks(executor);
+        this.inOrder = new SerialExecutor(executor);
         Events events = new Events();
         this.frames = new IncomingFrames(socket, events);
         this.protocol = gateway.connected(this);

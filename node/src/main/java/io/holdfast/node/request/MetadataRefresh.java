@@ -119,7 +119,7 @@ public final class MetadataRefresh {
             }
             long known = state.image().version();
             Supplier<CompletableFuture<R>> attempt = () -> operation.run(context, request);
-            return caught(attempt)
+            return FutureFailures.caught(attempt)
                     .exceptionallyCompose(failure -> isNotFound(failure)
                             ? retry(known, failure, attempt)
                             : CompletableFuture.failedFuture(failure));
@@ -132,14 +132,6 @@ public final class MetadataRefresh {
                 || (request instanceof ListQueueGroupsRequest groups && groups.getLinearizable())
                 || (request instanceof ListSnapshotsRequest snapshots && snapshots.getLinearizable())
                 || FOR_ALL_PARTITIONS.contains(request.getClass());
-    }
-
-    private static <T> CompletableFuture<T> caught(Supplier<CompletableFuture<T>> attempt) {
-        try {
-            return attempt.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     private static boolean isNotFound(Throwable failure) {

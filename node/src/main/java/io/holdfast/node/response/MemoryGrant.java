@@ -1,5 +1,6 @@
 package io.holdfast.node.response;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.queue.AcquireTerms;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -37,10 +38,6 @@ public interface MemoryGrant extends ReadAllowance {
             long waitNanos,
             CompletableFuture<?> cancelled,
             Function<MemoryGrant, CompletableFuture<T>> read) {
-        try {
-            return read.apply(this);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return FutureFailures.caught(() -> read.apply(this));
     }
 }

@@ -1,10 +1,10 @@
 package io.holdfast.node.transaction;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.internal.v1.TransactionStamp;
-import java.util.ArrayDeque;
+import io.holdfast.node.task.FutureSequencer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,12 +18,15 @@ import java.util.function.Supplier;
 final class StampedWrites<W> {
     private final Map<W, Lane> lanes = new HashMap<>();
 
-    /** Guarded by the lock of the outer object, which is never held during a write. */
     private static final class Lane {
         final CompletableFuture<TransactionStamp> stamp = new CompletableFuture<>();
-        final Queue<Runnable> waiting = new ArrayDeque<>();
+        final FutureSequencer writes = new FutureSequencer(Runnable::run);
+        /** Guarded by the lock of the outer object, which is never held during a write. */
         int inFlight;
-        boolean isDraining;
+
+        Lane() {
+            writes.add(() -> stamp);
+        }
     }
 
     /** @param stamp called only if the writer has no write in flight. If it fails, all writes that wait for it fail */
@@ -41,42 +44,21 @@ final class StampedWrites<W> {
         CompletableFuture<T> result = turn.thenCompose(ok -> lane.stamp)
                 .thenCompose(write)
                 .whenComplete((value, failure) -> leave(writer, lane));
-        boolean drains;
-        synchronized (this) {
-            lane.waiting.add(() -> turn.complete(null));
-            drains = !lane.isDraining;
-            lane.isDraining = true;
-        }
+        lane.writes.add(() -> {
+            turn.complete(null);
+            return turn;
+        });
         if (isFirst) {
-            CompletableFuture.completedFuture(null)
-                    .thenCompose(ok -> stamp.get())
-                    .whenComplete((known, failure) -> {
-                        if (failure == null) {
-                            lane.stamp.complete(known);
-                        } else {
-                            close(writer, lane);
-                            lane.stamp.completeExceptionally(failure);
-                        }
-                    });
-        }
-        if (drains) {
-            lane.stamp.whenComplete((known, failure) -> drain(lane));
+            FutureFailures.caught(stamp).whenComplete((known, failure) -> {
+                if (failure == null) {
+                    lane.stamp.complete(known);
+                } else {
+                    close(writer, lane);
+                    lane.stamp.completeExceptionally(failure);
+                }
+            });
         }
         return result;
-    }
-
-    private void drain(Lane lane) {
-        while (true) {
-            Runnable next;
-            synchronized (this) {
-                next = lane.waiting.poll();
-                if (next == null) {
-                    lane.isDraining = false;
-                    return;
-                }
-            }
-            next.run();
-        }
     }
 
     private synchronized void leave(W writer, Lane lane) {

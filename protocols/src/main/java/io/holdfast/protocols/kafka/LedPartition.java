@@ -1,5 +1,6 @@
 package io.holdfast.protocols.kafka;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.log.Isolation;
@@ -71,12 +72,8 @@ public final class LedPartition {
      */
     public CompletableFuture<StoredBatches> read(
             long offset, int bytesMax, boolean uncommitted, ResponseMemory memory) {
-        try {
-            return reads.read(
-                    new GatewayReads.Read(context, topic.name(), replica, offset, bytesMax, Isolation.of(uncommitted)),
-                    memory);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return FutureFailures.caught(() -> reads.read(
+                new GatewayReads.Read(context, topic.name(), replica, offset, bytesMax, Isolation.of(uncommitted)),
+                memory));
     }
 }

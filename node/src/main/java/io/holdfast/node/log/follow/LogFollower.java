@@ -1,5 +1,6 @@
 package io.holdfast.node.log.follow;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ParentPartition;
@@ -282,30 +283,25 @@ public final class LogFollower {
             Supplier<CompletableFuture<T>> work,
             boolean isRead,
             BiConsumer<T, @Nullable Throwable> step) {
-        CompletableFuture<T> result;
-        try {
-            result = work.get();
-        } catch (RuntimeException e) {
-            result = CompletableFuture.failedFuture(e);
-        }
-        result.whenCompleteAsync(
-                (value, failure) -> {
-                    reads -= isRead ? 1 : 0;
-                    try {
-                        if (!isStopped && followed.contains(partition)) {
-                            step.accept(value, failure);
-                        }
-                        resume();
-                    } catch (RuntimeException e) {
-                        // The offsets may be ahead of what was sent. The client continues from what it has.
-                        end(Errors.ofRead(e));
-                    } finally {
-                        if (value instanceof Page page) {
-                            page.done.run();
-                        }
-                    }
-                },
-                inOrder);
+        FutureFailures.caught(work)
+                .whenCompleteAsync(
+                        (value, failure) -> {
+                            reads -= isRead ? 1 : 0;
+                            try {
+                                if (!isStopped && followed.contains(partition)) {
+                                    step.accept(value, failure);
+                                }
+                                resume();
+                            } catch (RuntimeException e) {
+                                // The offsets may be ahead of what was sent. The client continues from what it has.
+                                end(Errors.ofRead(e));
+                            } finally {
+                                if (value instanceof Page page) {
+                                    page.done.run();
+                                }
+                            }
+                        },
+                        inOrder);
     }
 
     private void end(Refusal refusal) {

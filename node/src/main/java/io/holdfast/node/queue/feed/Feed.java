@@ -56,7 +56,7 @@ public final class Feed {
     final Runnable wakeUp = this::wake;
     final FeedDispatcher rotation = new FeedDispatcher(wakeUp);
 
-    private final Serial serial;
+    private final FeedExecutor serial;
     private final List<LeaderClient> lines = new CopyOnWriteArrayList<>();
     private final Queue<Settling> settlings = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWaking = new AtomicBoolean();
@@ -89,7 +89,7 @@ public final class Feed {
         }
     }
 
-    Feed(long groupId, Shape shape, String member, FeedLeaders leaders, Serial serial) {
+    Feed(long groupId, Shape shape, String member, FeedLeaders leaders, FeedExecutor serial) {
         this.groupId = groupId;
         this.member = member;
         this.leaders = leaders;
@@ -243,7 +243,7 @@ public final class Feed {
 
     void wake() {
         if (isWaking.compareAndSet(false, true)) {
-            serial.submit(() -> {
+            serial.execute(() -> {
                 isWaking.set(false);
                 proceed();
             });
@@ -314,7 +314,7 @@ public final class Feed {
 
     /** Ends the consumers, and forgets the leases. */
     void end(Function<String, Refusal> cause) {
-        serial.submit(() -> {
+        serial.execute(() -> {
             ended = cause;
             roster.all().forEach(consumer -> end(consumer, cause));
             proceed();
@@ -324,7 +324,7 @@ public final class Feed {
     private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(ok -> work.get());
-        serial.submit(() -> {
+        serial.execute(() -> {
             collectSettlings();
             turn.complete(null);
             proceed();

@@ -1,5 +1,6 @@
 package io.holdfast.node.queue.feed;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.Candidate;
 import io.holdfast.node.message.ConsumerConnection;
@@ -28,7 +29,7 @@ final class FeedConsumer {
     final CompletableFuture<QueueConsumer> admitted = new CompletableFuture<>();
 
     private final MessageReceiver receiver;
-    private final Serial serial;
+    private final FeedExecutor serial;
     private final Runnable hasRoomAgain;
 
     /** Messages that wait until the receiver has room. */
@@ -49,7 +50,7 @@ final class FeedConsumer {
             QueueName queue,
             MessageReceiver receiver,
             ConsumerConnection connection,
-            Serial serial,
+            FeedExecutor serial,
             Runnable hasRoomAgain) {
         this.candidate = candidate;
         this.terms = terms;
@@ -93,8 +94,8 @@ final class FeedConsumer {
         outbox = new ArrayList<>();
         isReceiving = true;
         isReceivingLarge = batch.stream().anyMatch(message -> message.heapBytes > Feed.BYTES_IN_FLIGHT);
-        Serial.caught(() -> receiver.receive(List.copyOf(batch)).thenAccept(room -> {}))
-                .whenComplete((room, failure) -> serial.submit(() -> {
+        FutureFailures.caught(() -> receiver.receive(List.copyOf(batch)).thenAccept(room -> {}))
+                .whenComplete((room, failure) -> serial.execute(() -> {
                     batch.forEach(LeasedMessage::passedOn);
                     boolean wasFull = !hasRoom();
                     isReceiving = false;

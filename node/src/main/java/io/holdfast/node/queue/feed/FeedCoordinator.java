@@ -1,6 +1,7 @@
 package io.holdfast.node.queue.feed;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.AcquireTerms;
@@ -70,7 +71,7 @@ final class FeedCoordinator {
     private final long groupId;
     private final PartitionReplica replica;
     private final Surroundings node;
-    private final Serial serial;
+    private final FeedExecutor serial;
     private final FeedStates seats = new FeedStates();
     private final FeedScheduler turns;
 
@@ -86,7 +87,7 @@ final class FeedCoordinator {
     /** The seat that has the turn of an exclusive group at the coordinator. */
     private @Nullable FeedState active;
 
-    FeedCoordinator(long groupId, PartitionReplica replica, Surroundings node, Serial serial) {
+    FeedCoordinator(long groupId, PartitionReplica replica, Surroundings node, FeedExecutor serial) {
         this.groupId = groupId;
         this.replica = replica;
         this.node = node;
@@ -150,7 +151,7 @@ final class FeedCoordinator {
                     seat.isReconciled |= isCurrent;
                     return isCurrent;
                 },
-                serial::submit);
+                serial::execute);
     }
 
     private CompletableFuture<Void> releaseUnknown(FeedState seat, HeldLeases held) {
@@ -266,7 +267,7 @@ final class FeedCoordinator {
             }
             CompletableFuture<?> written = replica.queues().seal(groupId, seal, term);
             isSealing = true;
-            return written.whenCompleteAsync((ok, failure) -> isSealing = false, serial::submit)
+            return written.whenCompleteAsync((ok, failure) -> isSealing = false, serial::execute)
                     .thenApply(ok -> isSealed());
         });
     }
@@ -385,7 +386,7 @@ final class FeedCoordinator {
     // ---- the partition
 
     private CompletableFuture<?> barrier() {
-        return GrpcFutures.outsideRequest(() -> Serial.caught(replica::quietBarrier));
+        return GrpcFutures.outsideRequest(() -> FutureFailures.caught(replica::quietBarrier));
     }
 
     private boolean isExclusive() {
@@ -408,12 +409,12 @@ final class FeedCoordinator {
         @Override
         public CompletableFuture<List<LeasedRecord>> acquire(String member, AcquireTerms terms, boolean early) {
             return GrpcFutures.outsideRequest(
-                    () -> Serial.caught(() -> replica.queues().acquire(groupId, member, terms, early)));
+                    () -> FutureFailures.caught(() -> replica.queues().acquire(groupId, member, terms, early)));
         }
 
         @Override
         public CompletableFuture<List<LeasedRecord>> whenReady(String member, AcquireTerms terms) {
-            return Serial.caught(() -> replica.queues().whenReady(groupId, member, terms));
+            return FutureFailures.caught(() -> replica.queues().whenReady(groupId, member, terms));
         }
 
         @Override

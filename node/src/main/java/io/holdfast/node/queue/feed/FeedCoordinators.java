@@ -1,5 +1,6 @@
 package io.holdfast.node.queue.feed;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -158,7 +159,10 @@ final class FeedCoordinators {
         return desks.computeIfAbsent(
                 place,
                 absent -> new FeedCoordinator(
-                        groupId, replica, new Surroundings(group, partition), new Serial(node.executor(), timer)));
+                        groupId,
+                        replica,
+                        new Surroundings(group, partition),
+                        new FeedExecutor(node.executor(), timer)));
     }
 
     /** Call it about once per second. */
@@ -218,7 +222,7 @@ final class FeedCoordinators {
         }
 
         private CompletableFuture<RollCallResponse> ask(int id, RollCallRequest request) {
-            return GrpcFutures.outsideRequest(() -> Serial.caught(() -> node.forwarder()
+            return GrpcFutures.outsideRequest(() -> FutureFailures.caught(() -> node.forwarder()
                     .runOn(
                             node.ownRequest().withDeadline(state.isDown(id) ? SILENT_NODE_TIMEOUT : ROLL_CALL_TIMEOUT),
                             id,
@@ -251,7 +255,7 @@ final class FeedCoordinators {
                     || !queue.getDeclaration().getAutoDelete()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Boolean> isUnused = Serial.caught(() -> state.image()
+            CompletableFuture<Boolean> isUnused = FutureFailures.caught(() -> state.image()
                             .supports(FeatureLevel.THIRD)
                     ? desk.seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
                     : desk.counts(false).thenApply(counts -> counts.getConsumers() == 0));

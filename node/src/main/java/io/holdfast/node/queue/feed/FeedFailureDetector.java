@@ -1,5 +1,6 @@
 package io.holdfast.node.queue.feed;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.NonExpiringLeases;
@@ -114,7 +115,7 @@ final class FeedFailureDetector {
             return begun;
         }
         NonExpiringLeases kept = queues.coordinator().kept();
-        Serial.caught(() -> queues.whenActive().thenCompose(ok -> {
+        FutureFailures.caught(() -> queues.whenActive().thenCompose(ok -> {
                     kept.left(holder);
                     return kept.release(holder.groupId(), kept.leasesOf(holder, List.of()), false);
                 }))

@@ -49,7 +49,7 @@ final class FeedScheduler {
     }
 
     private final Source source;
-    private final Serial serial;
+    private final FeedExecutor serial;
     private final List<Taker> takers = new ArrayList<>();
 
     private long turn;
@@ -92,7 +92,7 @@ final class FeedScheduler {
         }
     }
 
-    FeedScheduler(Source source, Serial serial) {
+    FeedScheduler(Source source, FeedExecutor serial) {
         this.source = source;
         this.serial = serial;
     }
@@ -225,7 +225,7 @@ final class FeedScheduler {
             if (failure == null && !records.isEmpty()) {
                 serial.run(() -> step.run(records, null));
             } else {
-                serial.submit(() -> step.run(List.of(), failure));
+                serial.execute(() -> step.run(List.of(), failure));
             }
         });
     }

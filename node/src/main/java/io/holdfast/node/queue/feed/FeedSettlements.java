@@ -30,7 +30,7 @@ final class FeedSettlements {
 
     private final SettlePartitionRequest empty;
     private final FeedLeaders leaders;
-    private final Serial serial;
+    private final FeedExecutor serial;
     private final Runnable returned;
 
     /** Includes the messages whose settlement is not confirmed. */
@@ -52,7 +52,7 @@ final class FeedSettlements {
     }
 
     /** @param returned runs when {@link #isReturning} has become false */
-    FeedSettlements(long groupId, int partition, FeedLeaders leaders, Serial serial, Runnable returned) {
+    FeedSettlements(long groupId, int partition, FeedLeaders leaders, FeedExecutor serial, Runnable returned) {
         empty = SettlePartitionRequest.newBuilder()
                 .setGroupId(groupId)
                 .setPartition(partition)
@@ -125,7 +125,7 @@ final class FeedSettlements {
         batch.settlings.forEach(one -> request.addSettlements(one.settlement()));
         leaders.settle(request.build()).whenComplete((results, failure) -> {
             if (failure == null && results.stream().allMatch(FeedSettlements::isFinal)) {
-                serial.submit(() -> confirmed(batch));
+                serial.execute(() -> confirmed(batch));
             } else {
                 serial.schedule(this::sendNext, RETRY_NANOS);
             }

@@ -2,6 +2,7 @@ package io.holdfast.node.queue.feed;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
@@ -149,7 +150,7 @@ final class LeaderCalls implements FeedLeaders {
             Function<RequestContext, CompletableFuture<T>> here,
             MethodDescriptor<Q, T> method,
             Q request) {
-        return GrpcFutures.outsideRequest(() -> Serial.caught(() -> {
+        return GrpcFutures.outsideRequest(() -> FutureFailures.caught(() -> {
             RequestContext context = node.ownRequest().withDeadline(TIMEOUT);
             GroupId of = node.state().group(node.state().queueGroup(groupId), partition);
             return node.forwarder().runBundled(context, of, () -> here.apply(context), method, () -> request);

@@ -36,7 +36,7 @@ final class LeaderClient {
 
     private final Feed feed;
     private final int partition;
-    private final Serial serial;
+    private final FeedExecutor serial;
     private final FeedSettlements settlements;
     private final List<PendingGet> gets = new ArrayList<>();
     private final TakeMemory memory;
@@ -69,7 +69,7 @@ final class LeaderClient {
 
     private record Goodbye(long version, CompletableFuture<Void> done) {}
 
-    LeaderClient(Feed feed, int partition, Serial serial) {
+    LeaderClient(Feed feed, int partition, FeedExecutor serial) {
         this.feed = feed;
         this.partition = partition;
         this.serial = serial;
@@ -161,7 +161,7 @@ final class LeaderClient {
         CompletableFuture<Void> settled =
                 request.getConsumerLeft() ? settlements.applied() : CompletableFuture.completedFuture(null);
         settled.thenCompose(ok -> feed.leaders.attend(request))
-                .whenComplete((response, failure) -> serial.submit(() -> {
+                .whenComplete((response, failure) -> serial.execute(() -> {
                     isAttending = false;
                     if (failure != null) {
                         failed();
@@ -277,7 +277,7 @@ final class LeaderClient {
             if (failure == null) {
                 serial.run(() -> taken(response, granted, reserved));
             } else {
-                serial.submit(() -> {
+                serial.execute(() -> {
                     taking = null;
                     failed();
                     taken(TakeResponse.getDefaultInstance(), granted, reserved);
@@ -330,7 +330,7 @@ final class LeaderClient {
         getsInFlight++;
         feed.leaders
                 .take(request(TakeMode.TAKE_MODE_GET, 1, granted).build())
-                .whenComplete((response, failure) -> serial.submit(() -> {
+                .whenComplete((response, failure) -> serial.execute(() -> {
                     getsInFlight--;
                     if (failure == null && response.getRecordsCount() > 0) {
                         LeasedMessage message =

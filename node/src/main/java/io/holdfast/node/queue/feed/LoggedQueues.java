@@ -1,6 +1,7 @@
 package io.holdfast.node.queue.feed;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -86,7 +87,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     public CompletableFuture<QueueConsumer> consume(
             DeclaredQueue queue, ConsumerOptions terms, MessageReceiver receiver, ConsumerConnection connection) {
-        return Serial.caught(() -> {
+        return FutureFailures.caught(() -> {
             QueueName name = name(queue);
             return feed(queue)
                     .consume(
@@ -99,7 +100,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     /** Takes one message, and sees each that was stored before the call. The count is that of the message's partition. */
     public CompletableFuture<Optional<Feed.Got>> get(DeclaredQueue queue, ConsumerConnection connection) {
-        return Serial.caught(() -> feed(queue).get(name(queue), connection));
+        return FutureFailures.caught(() -> feed(queue).get(name(queue), connection));
     }
 
     @Override
@@ -131,7 +132,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     /** For how long the queue has had no consumer and no other use. */
     private CompletableFuture<Duration> unusedFor(DeclaredQueue queue) {
-        return Serial.caught(() -> leaders.count(CountQueueRequest.newBuilder()
+        return FutureFailures.caught(() -> leaders.count(CountQueueRequest.newBuilder()
                         .setGroupId(group(queue).getGroupId())
                         .setOnlyUse(true)
                         .build()))
@@ -196,7 +197,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     private <T> CompletableFuture<List<T>> inEachPartition(
             DeclaredQueue queue, BiFunction<Long, Integer, CompletableFuture<T>> call) {
-        return about(queue, Serial.caught(() -> {
+        return about(queue, FutureFailures.caught(() -> {
             GroupRow group = group(queue);
             return GrpcFutures.all(IntStream.range(0, state.topic(group).getAssignmentsCount())
                     .mapToObj(partition -> call.apply(group.getGroupId(), partition))
@@ -254,7 +255,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                 shape(group, state.topic(group)),
                 name.member(),
                 leaders,
-                new Serial(node.executor(), timer));
+                new FeedExecutor(node.executor(), timer));
     }
 
     private static Feed.Shape shape(GroupRow group, TopicRow topic) {

@@ -20,7 +20,7 @@ class FeedSchedulerTest implements FeedScheduler.Source {
             List.of(new LeasedRecord(0, 0, new LogRecord(0, null, null), 1, 1, 1, 0, false));
 
     private final Steps steps = new Steps();
-    private final Serial serial = steps.newSerial();
+    private final FeedExecutor serial = steps.newSerial();
     private final FeedScheduler turns = new FeedScheduler(this, serial);
     private final Map<String, CompletableFuture<List<LeasedRecord>>> waits = new HashMap<>();
     private final FeedState a = new FeedState("a");

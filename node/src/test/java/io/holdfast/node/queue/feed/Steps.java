@@ -15,8 +15,8 @@ public final class Steps implements Executor, Timer {
     private final List<Timed> timed = new ArrayList<>();
     private long nowNanos;
 
-    Serial newSerial() {
-        return new Serial(this, this);
+    FeedExecutor newSerial() {
+        return new FeedExecutor(this, this);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.router.TransactionSender;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.TransactionRef;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ final class ChannelCommit {
     }
 
     private CompletableFuture<List<PublishOutcome>> send(Predicate<MessageCopy> which) {
-        Line line = new Line(parts.node().executor());
+        FutureSequencer line = new FutureSequencer(parts.node().executor());
         List<CompletableFuture<PublishOutcome>> sent = new ArrayList<>();
         for (int i = 0; i < messages.size(); i++) {
             int message = i;

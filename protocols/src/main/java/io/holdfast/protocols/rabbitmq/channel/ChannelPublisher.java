@@ -4,6 +4,7 @@ import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.v1.ErrorReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** The publishing half of a channel. Its messages and commits take effect in the order of the calls. One thread at a time calls. */
 final class ChannelPublisher {
     private final BrokerContext parts;
-    private final Line line;
+    private final FutureSequencer line;
     private final CopySender courier;
     private final PublishValidator admission;
 
     /** @param isCounted whether the rate limits of the user have counted the messages already */
     ChannelPublisher(BrokerContext parts, Supplier<RequestContext> contexts, String namespace, boolean isCounted) {
         this.parts = parts;
-        line = new Line(parts.node().executor());
+        line = new FutureSequencer(parts.node().executor());
         courier = parts.newCourier(contexts);
         admission = new PublishValidator(parts, contexts, namespace, courier.topics, isCounted);
     }

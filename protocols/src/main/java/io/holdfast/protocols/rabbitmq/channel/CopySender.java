@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.subject.router.TopicSender;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class CopySender {
     }
 
     /** Sends the copies of a message after the messages that wait in the line. Completes when each copy has its fate. */
-    CompletableFuture<PublishOutcome> send(Line line, List<MessageCopy> copies) {
+    CompletableFuture<PublishOutcome> send(FutureSequencer line, List<MessageCopy> copies) {
         CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
         line.add(() -> send(() -> CompletableFuture.completedFuture(copies), fate));
         return fate;
@@ -48,7 +49,7 @@ final class CopySender {
 
     /** Null unless messages wait in the line, or their destinations are behind. */
     @Nullable
-    CompletableFuture<Void> pause(Line line) {
+    CompletableFuture<Void> pause(FutureSequencer line) {
         CompletableFuture<Void> behind = line.whenEmpty();
         return behind == null ? pause() : behind;
     }

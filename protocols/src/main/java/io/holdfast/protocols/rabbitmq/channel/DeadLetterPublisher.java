@@ -14,6 +14,7 @@ import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.QueueOwners;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.DeclaredQueue;
@@ -48,7 +49,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
 
     /** Those of one queue that are on their way. */
     private final class Letters {
-        final Line line = new Line(executor);
+        final FutureSequencer line = new FutureSequencer(executor);
         long bytes;
 
         Letters() {

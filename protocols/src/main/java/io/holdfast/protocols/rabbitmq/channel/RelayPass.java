@@ -9,6 +9,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.ReplicaRecords;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
 import io.holdfast.record.LogRecord;
 import io.holdfast.storage.log.OffsetRange;
@@ -39,7 +40,7 @@ final class RelayPass {
     private final PartitionReplica replica;
     private final Predicate<MessageCopy> isWanted;
     private final CopySender courier;
-    private final Line line;
+    private final FutureSequencer line;
     private final MemoryShare memory;
     private final List<CompletableFuture<?>> sent = new ArrayList<>();
     private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
@@ -66,7 +67,7 @@ final class RelayPass {
         recordsLeft = recordsMax;
         memory = parts.node().memory().share(MemoryUse.RELAYS);
         courier = parts.newCourier(parts.node()::ownRequest);
-        line = new Line(parts.node().executor());
+        line = new FutureSequencer(parts.node().executor());
     }
 
     /**

@@ -7,6 +7,7 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.BoundQueues;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ final class SubjectQueues implements BoundQueues {
     }
 
     private final class QueueSender implements BoundQueues.Sender {
-        private final Line line = new Line(parts.node().executor());
+        private final FutureSequencer line = new FutureSequencer(parts.node().executor());
         private final CopySender courier = parts.newCourier(parts.node()::ownRequest);
 
         @Override

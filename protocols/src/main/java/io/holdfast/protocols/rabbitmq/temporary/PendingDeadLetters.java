@@ -4,6 +4,7 @@ import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
 import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.QueueSettings;
+import io.holdfast.node.task.SerialExecutor;
 import io.holdfast.v1.QueueDeclaration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ final class PendingDeadLetters {
     private final Queue<Letter> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
-    private final Pump pump = new Pump(this::sendWaiting);
+    private final Runnable sendInOrder = SerialExecutor.coalescing(this::sendWaiting);
 
     private record Letter(QueuedMessage entry, Cause cause, String exchange) {}
 
@@ -54,7 +55,7 @@ final class PendingDeadLetters {
 
     void send() {
         if (!waiting.isEmpty()) {
-            pump.run();
+            sendInOrder.run();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TemporaryCall;
 import io.holdfast.internal.v1.TemporaryEvent;
@@ -9,14 +10,13 @@ import io.holdfast.internal.v1.UseResponse;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.rabbitmq.exchange.TopologyLookups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,10 +43,7 @@ final class RemoteQueueServer extends LinkEnd<TemporaryEvent> {
     private final AtomicLong lastHold = new AtomicLong();
     private volatile long receivedBytes;
 
-    private final Queue<Supplier<CompletableFuture<Void>>> waiting = new ConcurrentLinkedQueue<>();
-    private final Pump pump = new Pump(this::workOff);
-    /** The work that has begun last. Only for the pump. */
-    private CompletableFuture<Void> current = DONE;
+    private final FutureSequencer requests = new FutureSequencer(Runnable::run);
 
     private record Hold(HeldMessage message, Runnable endUse) {}
 
@@ -71,21 +68,10 @@ final class RemoteQueueServer extends LinkEnd<TemporaryEvent> {
     }
 
     private void inTurn(Supplier<CompletableFuture<Void>> work) {
-        waiting.add(work);
-        pump.run();
-    }
-
-    /** A loop, because thousands of requests can wait for the metadata: a chain of futures would overflow the stack. */
-    private void workOff() {
-        while (current.isDone() && !waiting.isEmpty()) {
-            current = DONE.thenCompose(ready -> waiting.remove().get()).exceptionally(failure -> {
-                failed(failure);
-                return null;
-            });
-            if (!current.isDone()) {
-                current.thenRun(pump);
-            }
-        }
+        requests.add(() -> FutureFailures.caught(work).exceptionally(failure -> {
+            failed(failure);
+            return null;
+        }));
     }
 
     /** Whether the request can name a queue that this node has yet to learn of. */

@@ -8,6 +8,7 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.task.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -33,7 +34,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final MessageReceiver receiver;
-    private final Pump pump = new Pump(this::step);
+    private final Runnable wakeUp = SerialExecutor.coalescing(this::step);
     private final CombinedCredit credits;
     private final Queue<Offer> offers = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -42,7 +43,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     private volatile boolean isCancelled;
     private volatile @Nullable Refusal endCause;
 
-    // Only for the pump.
+    // Only for step().
     private int round;
     private long taken;
     private int announced;
@@ -56,7 +57,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
 
     private TemporaryConsumer(ConsumerOptions terms, MessageReceiver receiver) {
         this.receiver = receiver;
-        credits = new CombinedCredit(terms.credits(), pump);
+        credits = new CombinedCredit(terms.credits(), wakeUp);
     }
 
     static CompletableFuture<QueueConsumer> start(QueueAccess queue, ConsumerOptions terms, MessageReceiver receiver) {
@@ -72,7 +73,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
             credits.giveBack(0);
         } else {
             subscription = started;
-            pump.run();
+            wakeUp.run();
         }
     }
 
@@ -83,19 +84,19 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
 
     @Override
     public void wake() {
-        pump.run();
+        wakeUp.run();
     }
 
     @Override
     public void ended(Refusal cause) {
         endCause = cause;
-        pump.run();
+        wakeUp.run();
     }
 
     @Override
     public CompletableFuture<Void> cancel() {
         isCancelled = true;
-        pump.run();
+        wakeUp.run();
         return over;
     }
 
@@ -163,7 +164,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
             receive(offered.subList(0, paid));
         }
         if (takesInAdvance) {
-            pump.run();
+            wakeUp.run();
         }
     }
 
@@ -194,7 +195,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
             if (advance > 0) {
                 allow(queue, advance);
                 advanceServed = wakeAfter(queue.served());
-                pump.run();
+                wakeUp.run();
             }
             return;
         }
@@ -211,7 +212,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
 
     private CompletableFuture<?> wakeAfter(CompletableFuture<?> event) {
         if (!event.isDone()) {
-            event.whenComplete((result, failure) -> pump.run());
+            event.whenComplete((result, failure) -> wakeUp.run());
         }
         return event;
     }
@@ -240,7 +241,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
             if (isSettled.compareAndSet(false, true)) {
                 held.settle(verdict); // first, so that a requeued message is the next one
                 credits.giveBack(1);
-                pump.run();
+                wakeUp.run();
             }
         }
     }

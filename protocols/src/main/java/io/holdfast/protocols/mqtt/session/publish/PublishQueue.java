@@ -3,11 +3,10 @@ package io.holdfast.protocols.mqtt.session.publish;
 import com.google.common.base.Suppliers;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.mqtt.session.client.FinalRefusals;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.Subject;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -26,33 +25,27 @@ final class PublishQueue {
 
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    private final Executor thread;
+    private final FutureSequencer steps;
     private final SubjectOrder turns;
     private final boolean repeatsRefused;
-    private final Deque<Waiting> waiting = new ArrayDeque<>(1);
+    /** Of the messages that wait; 0 only if there are none. */
     private long bytes;
+
     private @Nullable CompletableFuture<Void> room;
 
     /** Why the client must send a message again on its next connection. Any thread sets it. */
     private volatile @Nullable Refusal interruption;
 
-    /** @param ready is asked when the earlier messages have begun, and then always has the same result */
-    private record Waiting(
-            int bytes,
-            Supplier<CompletableFuture<?>> ready,
-            Supplier<CompletableFuture<Void>> step,
-            CompletableFuture<Void> result) {}
-
     /** @param repeatsRefused whether the client sends a message again even after a final refusal */
     PublishQueue(Executor thread, SubjectOrder turns, boolean repeatsRefused) {
-        this.thread = thread;
+        steps = new FutureSequencer(thread);
         this.turns = turns;
         this.repeatsRefused = repeatsRefused;
     }
 
     /** Returns true if a message of QoS 0 need not wait. The caller must then publish it at once. */
     boolean tryPass(Subject subject) {
-        boolean isFree = waiting.isEmpty() && turns.isFree(subject) && interruption == null;
+        boolean isFree = bytes == 0 && turns.isFree(subject) && interruption == null;
         if (isFree) {
             turns.sentLive(subject);
         }
@@ -107,51 +100,34 @@ final class PublishQueue {
         return enqueue(0, () -> DONE, step);
     }
 
+    /** @param ready is asked when the earlier messages have begun, and then always has the same result */
     private CompletableFuture<Void> enqueue(
             int messageBytes, Supplier<CompletableFuture<?>> ready, Supplier<CompletableFuture<Void>> step) {
-        if (waiting.isEmpty() && ready.get().isDone()) {
+        if (bytes == 0 && ready.get().isDone()) {
             return step.get();
         }
-        Waiting one = new Waiting(messageBytes + MESSAGE_BYTES, ready, step, new CompletableFuture<>());
-        waiting.add(one);
-        bytes += one.bytes;
-        if (waiting.size() == 1) {
-            await(one);
-        }
-        return one.result;
-    }
-
-    private void await(Waiting first) {
-        first.ready.get().whenCompleteAsync((ok, failure) -> advance(), thread);
-    }
-
-    /** A message stays in the line during its step, so that one which the step causes comes last. */
-    private void advance() {
-        while (!waiting.isEmpty() && waiting.element().ready.get().isDone()) {
-            Waiting first = waiting.element();
-            first.step.get().whenComplete((ok, failure) -> {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        bytes += messageBytes + MESSAGE_BYTES;
+        steps.add(ready::get);
+        steps.add(() -> {
+            step.get().whenComplete((ok, failure) -> {
                 if (failure == null) {
-                    first.result.complete(null);
+                    result.complete(null);
                 } else {
-                    first.result.completeExceptionally(Errors.refusal(failure));
+                    result.completeExceptionally(Errors.refusal(failure));
                 }
             });
-            bytes -= waiting.remove().bytes;
-        }
-        if (!waiting.isEmpty()) {
-            await(waiting.element());
-        } else if (room != null) {
-            CompletableFuture<Void> hasRoom = room;
-            room = null;
-            hasRoom.complete(null);
-        }
+            bytes -= messageBytes + MESSAGE_BYTES; // after the step, so that a message which it causes comes last
+            return DONE;
+        });
+        return result;
     }
 
     /** Null if the connection may go on. */
     @Nullable
     CompletableFuture<Void> room() {
-        if (room == null && bytes > BYTES_MAX) {
-            room = new CompletableFuture<>();
+        if (room == null || room.isDone()) {
+            room = bytes > BYTES_MAX ? steps.whenEmpty() : null;
         }
         return room;
     }

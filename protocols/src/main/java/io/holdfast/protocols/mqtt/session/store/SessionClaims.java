@@ -1,5 +1,6 @@
 package io.holdfast.protocols.mqtt.session.store;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -145,7 +146,7 @@ final class SessionClaims {
                 .setEpoch(connection.getEpoch())
                 .setDeleted(isDeleted)
                 .build();
-        return atMost(SessionCoordinators.caught(() -> node.forwarder()
+        return atMost(FutureFailures.caught(() -> node.forwarder()
                 .runOn(
                         node.ownRequest().withDeadline(COURTESY),
                         connection.getNode(),

@@ -1,6 +1,7 @@
 package io.holdfast.protocols.mqtt.session.store;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.Timer;
@@ -41,7 +42,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class SessionCoordinators {
         this.state = node.state();
         this.destinations = destinations;
         shards = new SystemShards(state, node.metadata(), SystemTopics.SESSIONS);
-        creation = new SharedCall<>(() -> caught(() -> shards.findOrCreate(node.ownRequest(), "")));
+        creation = new SharedCall<>(() -> FutureFailures.caught(() -> shards.findOrCreate(node.ownRequest(), "")));
     }
 
     /** Empty if the shards do not exist yet. */
@@ -221,7 +221,7 @@ final class SessionCoordinators {
             TopicPartition named,
             Function<SessionCoordinator, CompletableFuture<T>> here,
             Function<SessionNodeServiceGrpc.SessionNodeServiceFutureStub, ListenableFuture<T>> remote) {
-        return caught(() -> {
+        return FutureFailures.caught(() -> {
             GroupId shard = state.group(named);
             return node.forwarder()
                     .run(
@@ -230,14 +230,6 @@ final class SessionCoordinators {
                             () -> leading(shard).thenCompose(here),
                             leader -> remote.apply(SessionNodeServiceGrpc.newFutureStub(leader)));
         });
-    }
-
-    static <T> CompletableFuture<T> caught(Supplier<CompletableFuture<T>> call) {
-        try {
-            return call.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     // ---- the shards that this node leads

@@ -2,6 +2,7 @@ package io.holdfast.protocols.mqtt.session.store;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.session.SessionCoordinator;
 import io.holdfast.consensus.session.SessionParts;
@@ -75,7 +76,7 @@ public final class SessionStore implements AutoCloseable {
      */
     public CompletableFuture<OwnedSession> claim(
             RequestContext context, SessionRequest request, BiConsumer<DisconnectReason, String> onLost) {
-        return SessionCoordinators.caught(() -> claims.claim(context, request, onLost));
+        return FutureFailures.caught(() -> claims.claim(context, request, onLost));
     }
 
     /** Completes with the names of the shared subscriptions of all sessions. Fails if a shard does not answer. */

@@ -1,4 +1,4 @@
-package io.holdfast.protocols.rabbitmq.channel;
+package io.holdfast.node.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,16 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class LineTest {
+class FutureSequencerTest {
     @Test
     void shouldKeepTheOrderOfManyStepsBehindOneThatWaits() {
-        Line line = new Line(Runnable::run);
+        FutureSequencer sequencer = new FutureSequencer(Runnable::run);
         CompletableFuture<Void> first = new CompletableFuture<>();
         List<Integer> steps = IntStream.range(0, 50_000).boxed().toList();
         List<Integer> ran = new ArrayList<>();
-        line.add(() -> first);
-        steps.forEach(step -> line.add(() -> CompletableFuture.completedFuture(ran.add(step))));
-        CompletableFuture<Void> empty = line.whenEmpty();
+        sequencer.add(() -> first);
+        steps.forEach(step -> sequencer.add(() -> CompletableFuture.completedFuture(ran.add(step))));
+        CompletableFuture<Void> empty = sequencer.whenEmpty();
         assertThat(ran).isEmpty();
         assertThat(empty).isNotDone();
 
@@ -25,6 +25,6 @@ class LineTest {
 
         assertThat(ran).isEqualTo(steps);
         assertThat(empty).isCompleted();
-        assertThat(line.whenEmpty()).isNull();
+        assertThat(sequencer.whenEmpty()).isNull();
     }
 }

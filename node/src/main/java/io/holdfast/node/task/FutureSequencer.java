@@ -1,4 +1,4 @@
-package io.holdfast.protocols.rabbitmq.channel;
+package io.holdfast.node.task;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -6,39 +6,42 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Runs steps one after the other. While no step has to wait, each runs on the thread that adds it. Any thread. */
-final class Line {
+/**
+ * Begins each step when the future of the previous one is done. While no step has to wait, each runs on the thread that adds it. After a wait,
+ * the executor continues in a loop, so that many waiting steps cannot overflow the stack. Any thread.
+ */
+public final class FutureSequencer {
     private final Executor executor;
     /** Guarded by this object, like {@link #isRunning}. */
-    private final Queue<Step> waiting = new ArrayDeque<>();
+    private final Queue<Step> waiting = new ArrayDeque<>(1);
 
     private boolean isRunning;
     private volatile @Nullable CompletableFuture<Void> empty;
 
     /** Reports its own failures, and throws nothing. */
-    interface Step {
+    public interface Step {
         /** The next step waits for the future. */
         CompletableFuture<?> run();
     }
 
-    Line(Executor executor) {
+    public FutureSequencer(Executor executor) {
         this.executor = executor;
     }
 
-    void add(Step step) {
+    public void add(Step step) {
         if (addFirst(step)) {
             run();
         }
     }
 
     /** Like {@link #add}, for a caller that holds a lock. */
-    void handOver(Step step) {
+    public void handOver(Step step) {
         if (addFirst(step)) {
             executor.execute(this::run);
         }
     }
 
-    /** Returns whether the caller must run the line. */
+    /** Returns whether the caller must run the steps. */
     private synchronized boolean addFirst(Step step) {
         waiting.add(step);
         boolean wasRunning = isRunning;
@@ -77,8 +80,7 @@ final class Line {
     }
 
     /** Null, unless a step has had to wait. Then it completes when all steps are done. */
-    @Nullable
-    CompletableFuture<Void> whenEmpty() {
+    public @Nullable CompletableFuture<Void> whenEmpty() {
         return empty;
     }
 }
