@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.Candidate;
 import io.holdfast.internal.v1.RollCallResponse;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerOptions;
+import io.holdfast.node.message.ConsumerSelector;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
@@ -54,8 +55,9 @@ public final class Feed {
     final FeedLeaders leaders;
     final FeedConsumers roster;
     final Runnable wakeUp = this::wake;
-    final FeedDispatcher rotation = new FeedDispatcher(wakeUp);
+    final FeedDispatcher rotation;
 
+    private final ConsumerSelector<FeedConsumer> consumers = new ConsumerSelector<>();
     private final FeedExecutor serial;
     private final List<LeaderClient> lines = new CopyOnWriteArrayList<>();
     private final Queue<Settling> settlings = new ConcurrentLinkedQueue<>();
@@ -64,7 +66,6 @@ public final class Feed {
     private final AtomicInteger waitingAccepts = new AtomicInteger();
     private volatile boolean areSettlingsDue;
     private volatile boolean letsAcceptsWait;
-    private boolean hasSingleConsumer;
     private int firstLine;
 
     /** Gives the refusal for the name of a queue; null while the feed runs. */
@@ -94,12 +95,13 @@ public final class Feed {
         this.member = member;
         this.leaders = leaders;
         this.serial = serial;
-        roster = new FeedConsumers(member);
+        roster = new FeedConsumers(member, consumers);
+        rotation = new FeedDispatcher(consumers, wakeUp);
         reshape(shape);
     }
 
     private void reshape(Shape shape) {
-        hasSingleConsumer = shape.hasSingleConsumer;
+        consumers.setSingleActive(shape.hasSingleConsumer);
         letsAcceptsWait = shape.letsAcceptsWait;
         while (lines.size() < shape.partitions) {
             lines.add(new LeaderClient(this, lines.size(), serial));
@@ -118,17 +120,19 @@ public final class Feed {
     CompletableFuture<QueueConsumer> consume(
             QueueName queue, ConsumerOptions terms, MessageReceiver receiver, ConsumerConnection connection) {
         return call(() -> {
-            if (ended != null || !roster.allows(terms)) {
-                throw ended != null ? ended.apply(queue.name()) : FeedConsumers.conflict(queue.name());
+            if (ended != null) {
+                throw ended.apply(queue.name());
             }
             Candidate candidate = Candidate.newBuilder()
-                    .setId(roster.nextVersion())
+                    .setId(roster.version() + 1)
                     .setPriority(terms.priority())
                     .setSinceMs(System.currentTimeMillis())
                     .build();
             FeedConsumer consumer =
                     new FeedConsumer(candidate, terms, queue, receiver, connection, serial, this::proceed);
-            roster.add(consumer);
+            if (!roster.add(consumer)) {
+                throw FeedConsumers.conflict(queue.name());
+            }
             return consumer.admitted;
         });
     }
@@ -136,7 +140,7 @@ public final class Feed {
     /** The leader of the first partition has recorded this version of the attendance. */
     void admitted(long version) {
         for (FeedConsumer consumer : waitingUpTo(version)) {
-            rotation.add(consumer);
+            consumers.setReady(consumer, true);
             consumer.admitted.complete(() -> cancel(consumer));
         }
     }
@@ -145,12 +149,12 @@ public final class Feed {
     void refused(long version) {
         List<FeedConsumer> waiting = waitingUpTo(version);
         if (!waiting.isEmpty() || version == roster.version()) {
-            (waiting.isEmpty() ? roster.all() : waiting).forEach(consumer -> end(consumer, FeedConsumers::conflict));
+            (waiting.isEmpty() ? consumers.all() : waiting).forEach(consumer -> end(consumer, FeedConsumers::conflict));
         }
     }
 
     private List<FeedConsumer> waitingUpTo(long version) {
-        return roster.all().stream()
+        return consumers.all().stream()
                 .filter(consumer -> !consumer.admitted.isDone() && consumer.candidate.getId() <= version)
                 .toList();
     }
@@ -162,7 +166,8 @@ public final class Feed {
     }
 
     private boolean remove(FeedConsumer consumer) {
-        rotation.remove(consumer);
+        // Another consumer that shares the credit registers again with the next demand.
+        consumer.credits.forEach(credit -> credit.forget(wakeUp));
         consumer.stop();
         return roster.remove(consumer);
     }
@@ -187,14 +192,6 @@ public final class Feed {
                 .thenCompose(got -> got.isPresent() || linesLeft == 1
                         ? CompletableFuture.completedFuture(got)
                         : get(queue, connection, deadline, (line + 1) % lines.size(), linesLeft - 1));
-    }
-
-    FeedDispatcher.Demand demand() {
-        return rotation.demand(this::takesPart);
-    }
-
-    boolean takesPart(FeedConsumer consumer) {
-        return !hasSingleConsumer || consumer == roster.candidate();
     }
 
     long bytesPerTake() {
@@ -316,7 +313,7 @@ public final class Feed {
     void end(Function<String, Refusal> cause) {
         serial.execute(() -> {
             ended = cause;
-            roster.all().forEach(consumer -> end(consumer, cause));
+            consumers.all().forEach(consumer -> end(consumer, cause));
             proceed();
         });
     }

@@ -2,28 +2,21 @@ package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.Attendance;
-import io.holdfast.node.message.ConsumerOptions;
+import io.holdfast.node.message.ConsumerSelector;
 import io.holdfast.v1.ErrorReason;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The consumers of a feed, also those that wait for the leader's admission, and what leaders are told about them. Not thread-safe. */
 final class FeedConsumers {
     private final String member;
-    private final Set<FeedConsumer> consumers = new LinkedHashSet<>();
+    private final ConsumerSelector<FeedConsumer> consumers;
 
     private long version = 1;
 
     /** The version in which a consumer that was admitted left last. */
     private long leftVersion;
 
-    /** The one that is, or would be, the single active consumer. It changes only when it leaves. */
-    private @Nullable FeedConsumer candidate;
-
-    FeedConsumers(String member) {
+    FeedConsumers(String member, ConsumerSelector<FeedConsumer> consumers) {
+        this.consumers = consumers;
         this.member = member;
     }
 
@@ -38,8 +31,8 @@ final class FeedConsumers {
         return version;
     }
 
-    long nextVersion() {
-        return ++version;
+    void nextVersion() {
+        version++;
     }
 
     long leftVersion() {
@@ -47,25 +40,14 @@ final class FeedConsumers {
     }
 
     boolean isEmpty() {
-        return consumers.isEmpty();
+        return consumers.size() == 0;
     }
 
-    List<FeedConsumer> all() {
-        return List.copyOf(consumers);
-    }
-
-    @Nullable
-    FeedConsumer candidate() {
-        return candidate;
-    }
-
-    boolean allows(ConsumerOptions terms) {
-        return candidate == null || !(terms.isExclusive() || candidate.terms.isExclusive());
-    }
-
-    void add(FeedConsumer consumer) {
-        consumers.add(consumer);
-        candidate = candidate == null ? consumer : candidate;
+    /** Returns false if an exclusive consumer would not be alone. The consumer's id must be the next version. */
+    boolean add(FeedConsumer consumer) {
+        boolean isAdded = consumers.add(consumer, consumer.terms.isExclusive(), consumer.terms.priority());
+        version += isAdded ? 1 : 0;
+        return isAdded;
     }
 
     /** Returns false if it was removed before. */
@@ -75,19 +57,15 @@ final class FeedConsumers {
         }
         version++;
         leftVersion = consumer.admitted.isDone() ? version : leftVersion;
-        if (candidate == consumer) {
-            candidate = consumers.stream()
-                    .min(Comparator.comparing(other -> other.candidate, FeedStates.NEXT_ACTIVE))
-                    .orElse(null);
-        }
         return true;
     }
 
     Attendance attendance() {
         Attendance.Builder attendance =
                 Attendance.newBuilder().setMember(member).setVersion(version).setConsumers(consumers.size());
-        if (candidate != null) {
-            attendance.setCandidate(candidate.candidate).setExclusive(candidate.terms.isExclusive());
+        FeedConsumer active = consumers.active();
+        if (active != null) {
+            attendance.setCandidate(active.candidate).setExclusive(active.terms.isExclusive());
         }
         return attendance.build();
     }

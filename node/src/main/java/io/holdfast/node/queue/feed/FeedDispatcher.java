@@ -1,32 +1,27 @@
 package io.holdfast.node.queue.feed;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.internal.v1.TakenRecord;
+import io.holdfast.node.message.ConsumerSelector;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.response.Reservation;
 import io.holdfast.node.response.ResponseAccount;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
-/**
- * The admitted consumers of a feed, and their credit. Each message goes to a consumer with credit: one of the highest priority, and among
- * equals the one that has waited longest. Only the tasks of the feed use it.
- */
+/** Counts and spends the credit of the admitted consumers of a feed, in the order of their selector. Only the tasks of the feed use it. */
 final class FeedDispatcher {
     /** Limits one take. */
     static final int RECORDS_MAX = 2_000;
 
-    private final NavigableMap<Integer, Set<FeedConsumer>> byPriority = new TreeMap<>(Comparator.reverseOrder());
+    private final ConsumerSelector<FeedConsumer> consumers;
     private final Runnable whenFree;
 
     /**
@@ -38,50 +33,30 @@ final class FeedDispatcher {
     record Demand(int records, int priority, Map<Credit, Integer> credits) {}
 
     /** @param whenFree runs on any thread when credit that was missing is there */
-    FeedDispatcher(Runnable whenFree) {
+    FeedDispatcher(ConsumerSelector<FeedConsumer> consumers, Runnable whenFree) {
+        this.consumers = consumers;
         this.whenFree = whenFree;
     }
 
-    void add(FeedConsumer consumer) {
-        byPriority
-                .computeIfAbsent(consumer.terms.priority(), priority -> new LinkedHashSet<>())
-                .add(consumer);
-    }
-
-    void remove(FeedConsumer consumer) {
-        byPriority.computeIfPresent(consumer.terms.priority(), (priority, level) -> {
-            level.remove(consumer);
-            return level.isEmpty() ? null : level;
-        });
-        // Another consumer that shares the credit registers again with the next demand.
-        consumer.credits.forEach(credit -> credit.forget(whenFree));
-    }
-
-    /**
-     * Takes no credit.
-     *
-     * @param takesPart whether a consumer may get records
-     */
-    Demand demand(Predicate<FeedConsumer> takesPart) {
+    /** Takes no credit. */
+    Demand demand() {
         Map<Credit, Integer> credits = new IdentityHashMap<>(4);
         int records = 0;
         int priority = 0;
-        for (Set<FeedConsumer> level : byPriority.values()) {
-            for (FeedConsumer consumer : level) {
-                if (records == RECORDS_MAX) {
-                    break;
-                }
-                int wanted = consumer.hasRoom() && takesPart.test(consumer) ? RECORDS_MAX - records : 0;
+        for (FeedConsumer consumer : consumers.ready()) {
+            if (records == RECORDS_MAX) {
+                break;
+            }
+            int wanted = consumer.hasRoom() && !consumers.isStandby(consumer) ? RECORDS_MAX - records : 0;
+            for (Credit credit : consumer.credits) {
+                wanted = Math.min(wanted, credit.available(whenFree) - credits.getOrDefault(credit, 0));
+            }
+            if (wanted > 0) {
                 for (Credit credit : consumer.credits) {
-                    wanted = Math.min(wanted, credit.available(whenFree) - credits.getOrDefault(credit, 0));
+                    credits.merge(credit, wanted, Integer::sum);
                 }
-                if (wanted > 0) {
-                    for (Credit credit : consumer.credits) {
-                        credits.merge(credit, wanted, Integer::sum);
-                    }
-                    priority = records == 0 ? consumer.terms.priority() : priority;
-                    records += wanted;
-                }
+                priority = records == 0 ? consumer.terms.priority() : priority;
+                records += wanted;
             }
         }
         return new Demand(records, priority, credits);
@@ -89,21 +64,17 @@ final class FeedDispatcher {
 
     /** In whose name the next take reserves memory. One slow consumer must not make the others wait. The feed must have a consumer. */
     ResponseAccount recipient() {
-        for (Set<FeedConsumer> level : byPriority.values()) {
-            for (FeedConsumer consumer : level) {
-                if (!consumer.connection.recipient().isSlow()) {
-                    return consumer.connection.recipient();
-                }
+        for (FeedConsumer consumer : consumers.ready()) {
+            if (!consumer.connection.recipient().isSlow()) {
+                return consumer.connection.recipient();
             }
         }
-        return byPriority.firstEntry().getValue().iterator().next().connection.recipient();
+        return consumers.ready().iterator().next().connection.recipient();
     }
 
     /** While memory is short, a client that has just read must not wait for its turn behind many that may never read. */
     void preferRecentReaders(long nowNanos) {
-        byPriority.replaceAll((priority, level) -> level.stream()
-                .sorted(Comparator.comparingLong(consumer -> consumer.idleNanos(nowNanos)))
-                .collect(Collectors.toCollection(LinkedHashSet::new)));
+        consumers.sortReady(Comparator.comparingLong(consumer -> consumer.idleNanos(nowNanos)));
     }
 
     /** Takes the credit of a demand, as far as it is still there. {@link #deal} gives back what is left of it. */
@@ -129,24 +100,17 @@ final class FeedDispatcher {
         Map<Credit, Integer> pool = new IdentityHashMap<>(reserved);
         Set<FeedConsumer> served = new LinkedHashSet<>();
         // Takes of several partitions can arrive one after the other. If all outboxes are in use, they grow.
-        boolean needsRoom = byPriority.values().stream().flatMap(Set::stream).anyMatch(FeedConsumer::hasRoom);
-        int given = 0;
-        for (Set<FeedConsumer> level : byPriority.values()) {
-            Deque<FeedConsumer> next = new ArrayDeque<>();
-            level.stream()
-                    .filter(consumer -> takesPart.test(consumer) && (!needsRoom || consumer.hasRoom()))
-                    .forEach(next::add);
-            while (given < records.size() && !next.isEmpty()) {
-                FeedConsumer consumer = next.remove();
-                if (pay(consumer, pool)) {
-                    give.accept(consumer, records.get(given++));
-                    served.add(consumer);
-                    next.add(consumer);
-                    level.remove(consumer);
-                    level.add(consumer);
-                }
+        boolean needsRoom = Iterables.any(consumers.ready(), FeedConsumer::hasRoom);
+        Iterator<TakenRecord> next = records.iterator();
+        int given = consumers.distribute(records.size(), consumer -> {
+            boolean hadRoom = !needsRoom || consumer.hasRoom() || served.contains(consumer);
+            boolean takes = hadRoom && takesPart.test(consumer) && pay(consumer, pool);
+            if (takes) {
+                give.accept(consumer, next.next());
+                served.add(consumer);
             }
-        }
+            return takes;
+        });
         unreserve(pool);
         served.forEach(consumer -> consumer.send(memory));
         return given;

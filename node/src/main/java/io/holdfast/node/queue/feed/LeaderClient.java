@@ -246,7 +246,7 @@ final class LeaderClient {
     }
 
     private void take() {
-        FeedDispatcher.Demand demand = feed.demand();
+        FeedDispatcher.Demand demand = feed.rotation.demand();
         if (demand.records() == 0) {
             memory.cancel();
             return;
@@ -300,7 +300,7 @@ final class LeaderClient {
                 records,
                 granted,
                 reserved,
-                consumer -> onlyId == 0 ? feed.takesPart(consumer) : onlyId == consumer.candidate.getId(),
+                consumer -> onlyId == 0 || onlyId == consumer.candidate.getId(),
                 (consumer, record) -> consumer.add(hold(record, consumer.queue, consumer.credits)));
         for (TakenRecord surplus : records.subList(given, records.size())) {
             hold(surplus, QueueName.NONE, List.of()).giveBack();

@@ -1,11 +1,15 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerSelector;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.protocols.rabbitmq.exchange.TopologyLookups;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.QueueDeclaration;
 import java.time.Duration;
@@ -38,6 +42,7 @@ final class MemoryQueue implements QueueAccess {
 
     private final QueueDeclaration declaration;
     private final @Nullable Duration expires;
+    private final boolean isSingleActive;
     private final QueueClock clock;
     private final QueueMemory.Share memory;
     private final PendingDeadLetters deadLetters;
@@ -47,7 +52,7 @@ final class MemoryQueue implements QueueAccess {
 
     // Guarded by this object.
     private final QueueContents contents;
-    private final Turns<Taker> takers;
+    private final ConsumerSelector<Taker> takers = new ConsumerSelector<>();
     private List<Runnable> afterStep = new ArrayList<>();
     private long usedAt;
     private long progressAt;
@@ -67,7 +72,8 @@ final class MemoryQueue implements QueueAccess {
         memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
         deadLetters = new PendingDeadLetters(declaration, settings, memory, node);
         contents = new QueueContents(settings, memory, deadLetters);
-        takers = new Turns<>(declaration.getName(), settings.isSingleActiveConsumer());
+        isSingleActive = settings.isSingleActiveConsumer();
+        takers.setSingleActive(isSingleActive);
         usedAt = clock.now();
         alarm = new QueueTimer(clock, this::advance);
     }
@@ -103,9 +109,14 @@ final class MemoryQueue implements QueueAccess {
             boolean isExclusive, int priority, int room, QueueSubscription.Sink sink) {
         return step(now -> {
             Taker taker = new Taker(sink, room);
-            takers.add(taker, isExclusive, priority);
+            if ((isExclusive && isSingleActive) || !takers.add(taker, isExclusive, priority)) {
+                String why = isExclusive ? "it takes no exclusive consumer" : "it has an exclusive consumer";
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_CONSUMER_EXCLUSIVE,
+                        "queue '" + declaration.getName() + "' in exclusive use: " + why);
+            }
             progressAt = now;
-            takers.setRoom(taker, taker.hasRoom());
+            takers.setReady(taker, taker.hasRoom());
             return CompletableFuture.completedFuture(taker);
         });
     }
@@ -242,18 +253,11 @@ final class MemoryQueue implements QueueAccess {
     }
 
     private void deliver(long now) {
-        Taker woken = null;
-        while (contents.ready() > 0) {
-            Taker taker = takers.next();
-            QueuedMessage entry = taker == null ? null : contents.hold();
-            if (taker == null || entry == null) {
-                break;
-            }
-            taker.offer(new Loan(entry));
-            if (taker != woken) {
-                woken = taker;
-                afterStep.add(taker.sink::wake);
-            }
+        List<Taker> served = new ArrayList<>(0);
+        takers.distribute(Ints.saturatedCast(contents.ready()), taker -> taker.offerNext(served));
+        for (Taker taker : served) {
+            takers.setReady(taker, taker.hasRoom());
+            afterStep.add(taker.sink::wake);
         }
         contents.trim(now);
     }
@@ -285,11 +289,19 @@ final class MemoryQueue implements QueueAccess {
             return untaken.size() < room && untakenBytes < WINDOW_BYTES;
         }
 
-        void offer(Loan loan) {
+        boolean offerNext(List<Taker> served) {
+            QueuedMessage entry = hasRoom() ? contents.hold() : null;
+            if (entry == null) {
+                return false;
+            }
+            Loan loan = new Loan(entry);
             untaken.add(loan);
-            untakenBytes += loan.entry.bytes;
-            takers.setRoom(this, hasRoom());
+            untakenBytes += entry.bytes;
+            if (Iterables.getLast(served, null) != this) {
+                served.add(this);
+            }
             sink.offer(round, loan);
+            return true;
         }
 
         @Override
@@ -301,7 +313,7 @@ final class MemoryQueue implements QueueAccess {
                 }
                 round = newRound;
                 room = newRoom;
-                takers.setRoom(this, hasRoom());
+                takers.setReady(this, hasRoom());
             });
         }
 

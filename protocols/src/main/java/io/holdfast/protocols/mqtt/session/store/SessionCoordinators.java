@@ -62,7 +62,7 @@ final class SessionCoordinators {
         this.state = node.state();
         this.destinations = destinations;
         shards = new SystemShards(state, node.metadata(), SystemTopics.SESSIONS);
-        creation = new SharedCall<>(() -> FutureFailures.caught(() -> shards.findOrCreate(node.ownRequest(), "")));
+        creation = new SharedCall<>(() -> shards.findOrCreate(node.ownRequest(), ""));
     }
 
     /** Empty if the shards do not exist yet. */

@@ -1,0 +1,34 @@
+package io.holdfast.node.queue.feed;
+
+import io.holdfast.node.message.ConsumerChoiceContract;
+import io.holdfast.node.message.ConsumerOptions;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.TestSocket;
+import java.util.concurrent.CompletableFuture;
+
+class LoggedConsumerChoiceTest extends ConsumerChoiceContract {
+    private final Steps steps = new Steps();
+    private final FakeLeader leader = new FakeLeader(steps);
+    private Feed feed;
+
+    @Override
+    protected void declare(boolean isSingleActive) {
+        feed = new Feed(1, new Feed.Shape(1, isSingleActive, false), "m", leader, steps.newSerial());
+    }
+
+    @Override
+    protected CompletableFuture<QueueConsumer> consume(ConsumerOptions terms, MessageReceiver receiver) {
+        return feed.consume(new QueueName("q", true, false), terms, receiver, new TestSocket().connection);
+    }
+
+    @Override
+    protected void append(int messages) {
+        leader.append(messages);
+    }
+
+    @Override
+    protected void runTasks() {
+        steps.runAll();
+    }
+}
