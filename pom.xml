@@ -58,7 +58,9 @@
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.errors>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.errors>
     <errorprone.plugin>-Xplugin:ErrorProne ${errorprone.warnings} -Xep:FutureReturnValueIgnored:OFF</errorprone.plugin>
-    <!-- The compiler's argument for Error Prone on tests. The profiles lint and lint-new set it. -->
+    <errorprone.with-nullaway>${errorprone.plugin} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.errors}</errorprone.with-nullaway>
+    <!-- The compiler's arguments for Error Prone, which doubles its time. The profiles ci, lint and lint-new set them. -->
+    <errorprone.main></errorprone.main>
     <errorprone.tests></errorprone.tests>
     <!-- Failsafe has a property of its own. -->
     <skipTests>false</skipTests>
@@ -73,6 +75,9 @@
     </test.limits>
     <!-- For unit tests. Each needs seconds to start, so only modules whose tests mostly wait have more. -->
     <test.processes>2</test.processes>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Only the integration tests with this tag run. Empty: all. -->
+    <test.groups.integration>smoke</test.groups.integration>
     <!-- Tags of tests that run only with a profile. -->
     <test.groups.long>slow,ci</test.groups.long>
     <test.groups.special>tool,docker</test.groups.special>
@@ -272,7 +277,7 @@
               <arg>-Xlint:cast,deprecation,divzero,empty,fallthrough,finally,overrides,rawtypes,unchecked,varargs</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${errorprone.plugin} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${errorprone.errors}</arg>
+              <arg>${errorprone.main}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -287,7 +292,6 @@
                   <root>${project.basedir}/src/test/java</root>
                   <root>${test.shared}/java</root>
                 </compileSourceRoots>
-                <!-- Error Prone would double the time. -Plint analyzes tests. -->
                 <compilerArgs combine.self="override">
                   <arg>-XDstringConcat=inline</arg>
                   <arg>-XDcompilePolicy=simple</arg>
@@ -304,6 +308,8 @@
             <argLine>${test.jvmArgs}</argLine>
             <forkCount>${test.processes}</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <!-- ConsoleReport prints a line for each class instead. -->
+            <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <properties><configurationParameters>${test.limits}</configurationParameters></properties>
           </configuration>
@@ -314,9 +320,12 @@
             <argLine>${test.jvmArgs}</argLine>
             <!-- Much of a test over a cluster is waiting. Each cluster has addresses and folders of its own. -->
             <forkCount>3</forkCount>
-            <!-- Else the order is that of the file system, and a class that takes a minute may begin when the others are done. -->
-            <runOrder>alphabetical</runOrder>
+            <!-- Else the order is that of the file system, and UpgradeIT, which takes minutes, may begin when the others are done. -->
+            <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
+            <!-- ConsoleReport prints a line for each class instead. -->
+            <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
+            <groups>${test.groups.integration}</groups>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <properties><configurationParameters>${test.limits}</configurationParameters></properties>
           </configuration>
@@ -443,11 +452,12 @@
         </plugin>
       </plugins></build>
     </profile>
-    <!-- The checks of Error Prone that only warn, and all its checks of tests. -->
+    <!-- Error Prone on main code and tests, also with the checks that only warn. -->
     <profile>
       <id>lint</id>
       <properties>
         <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
+        <errorprone.main>${errorprone.with-nullaway}</errorprone.main>
         <errorprone.tests>${errorprone.plugin} -Xep:NullAway:OFF</errorprone.tests>
       </properties>
     </profile>
@@ -459,11 +469,26 @@
         <errorprone.tests>${errorprone.plugin} -Xep:NullAway:OFF ${errorprone.errors} -XepExcludedPaths:(?!.*/(${env.LINTED_TESTS})[.]java$).*</errorprone.tests>
       </properties>
     </profile>
-    <!-- Also the tests with the tag ci. chaos-tests has a profile of this name too. -->
+    <!-- Error Prone, and all tests except the long forms. chaos-tests has a profile of this name too. -->
     <profile>
       <id>ci</id>
       <activation><property><name>env.CI</name><value>true</value></property></activation>
+      <properties>
+        <errorprone.main>${errorprone.with-nullaway}</errorprone.main>
+        <test.groups.integration></test.groups.integration>
+        <test.groups.long>slow</test.groups.long>
+      </properties>
+    </profile>
+    <!-- A class that -Dtest or -Dit.test names runs as it does in CI. -->
+    <profile>
+      <id>named-unit-tests</id>
+      <activation><property><name>test</name></property></activation>
       <properties><test.groups.long>slow</test.groups.long></properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><test.groups.integration></test.groups.integration></properties>
     </profile>
     <!-- Also the tests that need a Docker engine and an image. -->
     <profile>
@@ -474,21 +499,33 @@
     <!-- Also the classes that write files of the repository, such as pictures and fixtures. -->
     <profile>
       <id>tools</id>
-      <properties><test.groups.special>docker</test.groups.special></properties>
+      <properties>
+        <test.groups.integration></test.groups.integration>
+        <test.groups.special>docker</test.groups.special>
+      </properties>
     </profile>
     <!-- All scenarios of chaos-tests, for half a minute each, and for five. -->
     <profile>
       <id>chaos</id>
-      <properties><chaos.scenarios>all</chaos.scenarios><chaos.minutes>0.5</chaos.minutes></properties>
+      <properties>
+        <test.groups.integration></test.groups.integration>
+        <chaos.scenarios>all</chaos.scenarios><chaos.minutes>0.5</chaos.minutes>
+      </properties>
     </profile>
     <profile>
       <id>soak</id>
-      <properties><chaos.scenarios>all</chaos.scenarios><chaos.minutes>5</chaos.minutes></properties>
+      <properties>
+        <test.groups.integration></test.groups.integration>
+        <chaos.scenarios>all</chaos.scenarios><chaos.minutes>5</chaos.minutes>
+      </properties>
     </profile>
     <!-- Everything, the long tests too: restart with 10 GB, hundreds of kills. -->
     <profile>
       <id>slow</id>
-      <properties><test.groups.long>none</test.groups.long></properties>
+      <properties>
+        <test.groups.integration></test.groups.integration>
+        <test.groups.long>none</test.groups.long>
+      </properties>
       <build><pluginManagement><plugins>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>

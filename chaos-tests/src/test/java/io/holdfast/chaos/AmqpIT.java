@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** RabbitMQ's Java client, with connections to different nodes. */
 @Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("smoke")
 class AmqpIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Kafka's own Java clients, unchanged. */
 @Tag("both-engines")
+@Tag("smoke")
 class KafkaClientsIT extends KafkaCluster {
     @BeforeAll
     static void start() throws IOException {

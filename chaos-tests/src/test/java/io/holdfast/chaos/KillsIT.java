@@ -28,7 +28,6 @@ class KillsIT {
     }
 
     @Test
-    @Tag("ci")
     void shouldLoseAndDoubleNothingInOneKillOfEachKind() throws Exception {
         assertThat(killUnderLoad(List.of(Victim.values()))).isEqualTo(8);
     }

@@ -29,11 +29,13 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The largest messages and requests of Google Pub/Sub on one node with the default settings, through each way in and out. */
+@Tag("ci")
 class LargeMessagesTest {
     @RegisterExtension
     static final HoldfastExtension NODE = new HoldfastExtension();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The packets of MQTT, byte by byte, with clients of different nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("smoke")
 class MqttPacketsIT {
     private static EmbeddedCluster cluster;
 

@@ -34,11 +34,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** NATS's Java client, with connections to different nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("smoke")
 class NatsIT {
     private static EmbeddedCluster cluster;
     private static HoldfastClient client;

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publish, pull, streaming pull, acknowledgements and deadlines, through a follower. */
 @Tag("both-engines")
+@Tag("smoke")
 class PubSubDeliveryIT extends PubSubCluster {
     @BeforeAll
     static void start() throws IOException {

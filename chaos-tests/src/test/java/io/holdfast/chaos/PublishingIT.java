@@ -45,6 +45,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** The ways of a published message: through exchanges, to other nodes, to subjects, and in transactions. */
 @Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("smoke")
 class PublishingIT {
     private static final String DIRECT_REPLY = "amq.rabbitmq.reply-to";
 

@@ -27,9 +27,11 @@ import io.holdfast.v1.UpdateQueueGroupRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Settings, limits and positions of queue groups. */
+@Tag("smoke")
 class QueueGroupsIT extends QueueCluster {
     @Test
     void shouldSayHowLongItTakesUntilAGroupIsDone() {

@@ -31,11 +31,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** STOMP clients with connections to different nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("smoke")
 class StompIT {
     private static EmbeddedCluster cluster;
     private static HoldfastClient client;

@@ -35,12 +35,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a node that is in use. Each is restored into the same node, after its topics and groups were deleted. */
 @Timeout(300)
+@Tag("ci")
 class BackupCutTest {
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final String HOST = OneNode.newHost();

@@ -32,12 +32,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores of a chosen time or backup, and into a cluster that differs from the one of the backup. */
+@Tag("ci")
 class ChosenRestoreTest {
     private static Node node;
     private static HoldfastClient client;

@@ -27,10 +27,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The command dlq and its calls, with one node. Each test has a topic of its own, with the group g. */
+@Tag("ci")
 class DlqCommandTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

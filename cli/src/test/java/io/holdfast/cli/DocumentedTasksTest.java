@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the guides in their order, on one node. A new command must either run here or be named in {@link #ELSEWHERE}. */
+@Tag("ci")
 class DocumentedTasksTest {
     /** Commands in sentences and tables. One or two words are only the name of a command. */
     private static final Pattern INLINE = Pattern.compile("`(holdfast [^` ]+ [^` ]+ [^`]+)`");

@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A whole node, libraries included, under locales with digits, letters and a calendar of their own. */
+@Tag("ci")
 class NodeLocaleTest {
     /** Loopback, and no other test's. */
     private static final String HOST = OneNode.newHost();

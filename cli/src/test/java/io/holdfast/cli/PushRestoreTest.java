@@ -15,10 +15,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose host a node does not allow, after a restart and after a restore. */
+@Tag("ci")
 class PushRestoreTest {
     private final String host = OneNode.newHost();
     private final BlockingQueue<String> posts = new LinkedBlockingQueue<>();

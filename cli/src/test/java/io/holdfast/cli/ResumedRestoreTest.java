@@ -30,10 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restore that is interrupted and resumed. */
+@Tag("ci")
 class ResumedRestoreTest {
     private static final String HOST = OneNode.newHost();
     private static final int LATER = 250;

@@ -17,12 +17,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A partition's log on a disk of which a flush failed. The kernel takes what should have been written for written then, and
  * shows it to the next process, until the power fails.
  */
+@Tag("ci")
 class FailedFlushTest extends OnFaultyDisk {
     private static final LogIdentity IDENTITY = new LogIdentity(7, 3);
     private static final LogSettings SETTINGS = new LogSettings(1 << 20);

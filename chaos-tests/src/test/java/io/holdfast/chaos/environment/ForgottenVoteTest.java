@@ -35,9 +35,11 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that loses its power right after it has voted. If it voted again in that term, there could be two leaders. */
+@Tag("ci")
 class ForgottenVoteTest extends OnFaultyDisk {
     private static final GroupId GROUP = GroupId.METADATA;
     private static final long PREAMBLE = 0x4846_5241_4654_0001L;

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A process writes through the fault library and ends; what it had not flushed must be gone, and nothing else. */
+@Tag("ci")
 class LostWritesTest extends OnFaultyDisk {
     private static final int PAGE_BYTES = 4096;
     private static final int PAGES = 6;

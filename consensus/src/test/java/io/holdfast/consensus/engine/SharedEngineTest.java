@@ -30,9 +30,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("ci")
 class SharedEngineTest {
     private static final JournalSettings SETTINGS = new JournalSettings(1 << 20, 0, 8, 1 << 20);
 

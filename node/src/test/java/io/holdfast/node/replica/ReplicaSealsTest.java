@@ -23,12 +23,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One member's steps in a hand-over, with a restart after each. */
+@Tag("ci")
 class ReplicaSealsTest {
     private final MetadataLog metadata = new MetadataLog(PARTITION_ENGINE_RATIS);
 
