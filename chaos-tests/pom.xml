@@ -67,7 +67,7 @@
         <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-remote-driver</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
-    <!-- Runs the main integration tests a second time, on the shared engine. -->
+    <!-- Runs the tests that need all processors alone, and the main integration tests a second time, on the shared engine. -->
     <profile>
       <id>ci</id>
       <activation><property><name>env.CI</name><value>true</value></property></activation>
@@ -75,6 +75,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
           <executions><execution>
+            <id>default</id>
+            <configuration><excludedGroups>${test.groups.excluded},alone</excludedGroups></configuration>
+          </execution><execution>
+            <id>alone</id><goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <groups>alone</groups>
+              <forkCount>1</forkCount>
+              <reportsDirectory>${project.build.directory}/alone-reports</reportsDirectory>
+              <summaryFile>${project.build.directory}/alone-reports/failsafe-summary.xml</summaryFile>
+            </configuration>
+          </execution><execution>
             <id>shared-engine</id><goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
               <groups>both-engines</groups>

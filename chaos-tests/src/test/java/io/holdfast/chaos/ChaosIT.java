@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs {@code holdfast chaos run} as a user does: a few scenarios in every build, all of them with -Pchaos or -Psoak. */
+/** Runs {@code holdfast chaos run} as a user does: a few scenarios in CI, all of them with -Pchaos or -Psoak. */
+@Tag("alone")
 class ChaosIT {
     private static final String WHICH = System.getProperty("holdfast.chaos", "smoke");
     private static final String MINUTES = System.getProperty("holdfast.chaos.minutes", "0.2");

@@ -52,9 +52,7 @@ final class ChaosRunCommand implements Callable<Integer> {
             description = "Scenarios to run, separated by commas: see holdfast chaos list. Default: all.")
     List<String> names = List.of();
 
-    @Option(
-            names = "--smoke",
-            description = "Run only the scenarios that each build runs, with few requests per second.")
+    @Option(names = "--smoke", description = "Run only the scenarios that CI runs, with few requests per second.")
     boolean smoke;
 
     @Option(

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param name short name, for the command line
  * @param about one sentence: the faults, and what they test
  * @param needs kinds of faults that the environment must support
- * @param isSmoke whether each build runs it
+ * @param isSmoke whether CI runs it
  * @param isSecured whether the cluster encrypts connections and checks users
  * @param nodes number of initial nodes. If they are fewer than three, others join them before the workloads begin
  * @param smallDiskMebibytes size of a separate disk for each node; 0: nodes use folders

@@ -142,7 +142,7 @@ public final class Scenarios {
                             "a leader or the metadata leader is cut off; then the same as power, with all nodes first",
                             PowerScripts::partitionThenPower,
                             POWER)
-                    .with(MatrixWorkload::new)
+                    .with(ALL_PROTOCOLS)
                     .smoke(),
             Scenario.of(
                             "power-torn",
