@@ -1,5 +1,5 @@
-// Package burst is what the programs share: each produces 100 MB at once, and reads them as a member of a group.
-// Their arguments are the address of a node, and a topic that exists.
+// Package burst is what the programs share: each produces records of 1,000 bytes at once, and reads them as a member of a group.
+// Their arguments are the address of a node, a topic that exists, and the number of records.
 package burst
 
 import (
@@ -9,13 +9,11 @@ import (
 	"hash/crc32"
 	"log"
 	"os"
+	"strconv"
 	"sync"
 )
 
-const (
-	records     = 100_000
-	recordBytes = 1000
-)
+const recordBytes = 1000
 
 // Burst is the records of one run, and knows which of them were read.
 type Burst struct {
@@ -23,17 +21,20 @@ type Burst struct {
 	// Done is closed when all records were read.
 	Done chan struct{}
 
-	lock sync.Mutex
-	read map[uint32]bool
+	records int
+	lock    sync.Mutex
+	read    map[uint32]bool
 }
 
 func New() *Burst {
-	return &Burst{Address: os.Args[1], Topic: os.Args[2], Done: make(chan struct{}), read: map[uint32]bool{}}
+	records, err := strconv.Atoi(os.Args[3])
+	Check(err)
+	return &Burst{Address: os.Args[1], Topic: os.Args[2], Done: make(chan struct{}), records: records, read: map[uint32]bool{}}
 }
 
 // Each makes the records. A value has a checksum, its number, and bytes that cannot be compressed.
-func (*Burst) Each(send func(key, value []byte)) {
-	for number := uint32(0); number < records; number++ {
+func (b *Burst) Each(send func(key, value []byte)) {
+	for number := uint32(0); number < uint32(b.records); number++ {
 		value := make([]byte, recordBytes)
 		rand.Read(value)
 		binary.BigEndian.PutUint32(value[4:], number)
@@ -51,7 +52,7 @@ func (b *Burst) Read(value []byte) bool {
 	defer b.lock.Unlock()
 	before := len(b.read)
 	b.read[binary.BigEndian.Uint32(value[4:])] = true
-	isLast := before < records && len(b.read) == records
+	isLast := before < b.records && len(b.read) == b.records
 	if isLast {
 		close(b.Done)
 	}

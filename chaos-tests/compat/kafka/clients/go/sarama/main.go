@@ -24,6 +24,10 @@ func (m member) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.C
 func main() {
 	b, config := burst.New(), sarama.NewConfig()
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
+	// The default of Debian's older sarama is Kafka 0.8, which has no groups.
+	if !config.Version.IsAtLeast(sarama.V2_1_0_0) {
+		config.Version = sarama.V2_1_0_0
+	}
 
 	producer, err := sarama.NewAsyncProducer([]string{b.Address}, config)
 	burst.Check(err)

@@ -29,14 +29,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Time to live, length limits, dead-letter exchanges and priorities of durable queues, with RabbitMQ's Java client. */
-@Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AmqpBacklogIT extends AmqpCluster {
     @BeforeAll

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of held messages and of consumers when the process of a node is killed. */
-@Tag("slow")
 class AmqpFailoverIT extends SharedCluster {
     /** Well below the time for which a node that only does not answer keeps its messages. */
     private static final Duration AT_ONCE = Duration.ofSeconds(20);
@@ -65,16 +64,27 @@ class AmqpFailoverIT extends SharedCluster {
     }
 
     @Test
+    void shouldReturnTheMessagesOfAKilledNodeAlsoIfItLed() throws Exception {
+        killHolderAndAwaitMessage("returned");
+    }
+
+    @Test
+    @Tag("slow")
     void shouldReturnTheMessagesOfAKilledNodeAtOnceAlsoIfItLed() throws Exception {
-        int leader = fill("returned", Map.of(), "a");
-        next(consume(channel(leader), "returned", false));
-        BlockingQueue<Delivery> other = consume(channel(after(leader)), "returned", false);
+        assertThat(killHolderAndAwaitMessage("returned-at-once")).isLessThan(AT_ONCE);
+    }
+
+    /** Returns the time from the kill until another consumer has the message. */
+    private Duration killHolderAndAwaitMessage(String queue) throws Exception {
+        int leader = fill(queue, Map.of(), "a");
+        next(consume(channel(leader), queue, false));
+        BlockingQueue<Delivery> other = consume(channel(after(leader)), queue, false);
 
         long killed = System.nanoTime();
         cluster.node(leader).kill();
 
         assertThat(next(other).getEnvelope().isRedeliver()).isTrue();
-        assertThat(Duration.ofNanos(System.nanoTime() - killed)).isLessThan(AT_ONCE);
+        return Duration.ofNanos(System.nanoTime() - killed);
     }
 
     @Test

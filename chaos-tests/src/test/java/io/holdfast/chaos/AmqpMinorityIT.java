@@ -12,11 +12,9 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that reaches no majority cannot know whether a queue has been declared meanwhile. */
-@Tag("slow")
 class AmqpMinorityIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {

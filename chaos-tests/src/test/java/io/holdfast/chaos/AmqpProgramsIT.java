@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The programs of {@code compat/amqp/programs}, with Spring AMQP and RabbitMQ's JMS client. The expected results are those of RabbitMQ:
  * {@code -Dholdfast.rabbitmq=amqp://127.0.0.1:5672} runs the programs there.
  */
-@Tag("slow")
 class AmqpProgramsIT {
     private static final Path BUILT = Path.of("compat/amqp/programs", "target").toAbsolutePath();
 

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Celery, pika and amqplib with their default settings. Each program in {@code compat/amqp/clients} runs on RabbitMQ first, which shows
  * that it expects the right things, and then on two of three nodes. {@code -Dholdfast.python=} names another Python, with other versions.
  */
-@Tag("slow")
 class AmqpScriptsIT {
     private static final Path PROGRAMS = Path.of("compat/amqp/clients").toAbsolutePath();
     private static final String PYTHON = System.getProperty("holdfast.python", "/usr/bin/python3");

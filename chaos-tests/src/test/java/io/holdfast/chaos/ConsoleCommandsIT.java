@@ -21,12 +21,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each action is done to two equal topics: to one with the button, and to the other with the command that the dialog shows. */
-@Tag("slow")
 class ConsoleCommandsIT extends HealthyCluster {
     private static final String AWKWARD = "-it's \"$HOME\" `id` \\n %s!";
     private static final String QUEUE = "queues/NAME/work";

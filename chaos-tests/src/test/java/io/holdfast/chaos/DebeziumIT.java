@@ -19,12 +19,10 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Debezium's embedded engine, in a process of its own, copies the changes of a PostgreSQL database. Its offsets are in a topic. */
-@Tag("slow")
 class DebeziumIT extends KafkaCluster {
     private static final Path LIBRARIES = Path.of("compat/kafka/debezium", "target", "lib");
     private static final Duration PATIENCE = Duration.ofMinutes(4);

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes need seconds to close the active partitions of a deleted topic. Other topics do not wait for that. */
-@Tag("slow")
 @OnlyOnRatis
 class DeletedTopicIT extends HealthyCluster {
     private static final int NODES = 3;
@@ -29,29 +28,41 @@ class DeletedTopicIT extends HealthyCluster {
     }
 
     @Test
-    void shouldServeANewTopicWhileTheOldOneIsDeleted() {
-        client.topics().create("old", PARTITIONS, NODES);
-        write("old", PARTITIONS);
-        List<Path> old = raftFolders()
-                .filter(folder -> cluster.isOfTopic(client, folder, "old"))
-                .toList();
-        assertThat(old).hasSize(PARTITIONS);
+    void shouldServeANewTopicAndRemoveTheReplicasOfTheOldOne() {
+        replaceTopic("small", 6);
+    }
 
-        client.topics().delete("old");
+    @Test
+    @Tag("slow")
+    void shouldServeANewTopicWhileTheOldOneIsDeleted() {
+        assertThat(replaceTopic("large", PARTITIONS))
+                .as("replicas that are left")
+                .isGreaterThan(PARTITIONS / 4);
+    }
+
+    /** Returns how many replicas of the deleted topic node 1 still had after the first write to the new topic. */
+    private static long replaceTopic(String topic, int partitions) {
+        client.topics().create(topic, partitions, NODES);
+        write(topic, partitions);
+        List<Path> old = raftFolders()
+                .filter(folder -> cluster.isOfTopic(client, folder, topic))
+                .toList();
+        assertThat(old).hasSize(partitions);
+
+        client.topics().delete(topic);
         RunningCluster.await(
                 "the deletion to begin",
                 RunningCluster.PATIENCE,
                 () -> !old.stream().allMatch(Files::exists));
-        client.topics().create("new", 1, NODES);
-        write("new", 1);
+        client.topics().create(topic + "-new", 1, NODES);
+        write(topic + "-new", 1);
 
-        assertThat(old.stream().filter(Files::exists))
-                .as("replicas that are left")
-                .hasSizeGreaterThan(PARTITIONS / 4);
+        long left = old.stream().filter(Files::exists).count();
         RunningCluster.await(
                 "the deletion to end",
                 RunningCluster.PATIENCE,
                 () -> old.stream().noneMatch(Files::exists));
+        return left;
     }
 
     private static void write(String topic, int partitions) {

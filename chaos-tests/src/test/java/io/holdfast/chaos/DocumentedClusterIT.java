@@ -14,13 +14,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types the documented commands that need several nodes or certificates into a shell. DocumentedTasksTest runs the others. */
-@Tag("slow")
 class DocumentedClusterIT {
     private static final String CLUSTER = ".holdfast/cluster";
     private static final String PASSWORD = "correct-horse-battery";

@@ -10,11 +10,9 @@ import io.holdfast.client.ProducerRecord;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that fail before a change of the engine, and members that are replaced after it. */
-@Tag("slow")
 class EngineMoveRepairIT extends SharedCluster {
     private static final String TOPIC = "orders";
 

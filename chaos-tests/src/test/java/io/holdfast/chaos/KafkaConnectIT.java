@@ -30,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker of Kafka Connect and MirrorMaker 2, with the files of docs/kafka.md. MirrorMaker copies from and to a real Kafka. */
-@Tag("slow")
 class KafkaConnectIT extends KafkaCluster {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final int RECORDS = 1_000;
@@ -92,6 +91,7 @@ class KafkaConnectIT extends KafkaCluster {
 
     @ParameterizedTest
     @ValueSource(strings = {"kafka->holdfast", "holdfast->kafka"})
+    @Tag("slow")
     void shouldCopyRecordsAndOffsets(String direction) throws Exception {
         String kafka = startKafka();
         String holdfast = cluster.kafkaAddress(1);

@@ -7,10 +7,13 @@ import io.holdfast.client.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,33 +23,30 @@ import org.junit.jupiter.params.provider.ValueSource;
  * compat/kafka/clients/go}. The test builds them with {@code go}, unless the property {@code holdfast.go-clients} names a folder that has
  * them.
  */
-@Tag("slow")
 class KafkaGoClientsIT extends KafkaCluster {
+    private static final Path SOURCE = Path.of("compat/kafka/clients", "go").toAbsolutePath();
+    private static final Path DEBIAN_GO_PATH = Path.of("/usr/share/gocode");
     private static final int MINUTES_MAX = 5;
 
     @TempDir
     static Path folder;
 
-    private static Path programs;
-
     @BeforeAll
-    static void start() throws Exception {
-        String built = System.getProperty("holdfast.go-clients");
-        programs = built == null ? build() : Path.of(built);
+    static void start() throws IOException {
         shareForKafka(3, List.of());
     }
 
     /** Builds with a copy of go.mod, to which Go adds the indirect dependencies. */
     private static Path build() throws IOException, InterruptedException {
-        Path source = Path.of("compat/kafka/clients", "go").toAbsolutePath();
-        Path module = Files.copy(source.resolve("go.mod"), folder.resolve("go.mod"));
+        Path module =
+                Files.copy(SOURCE.resolve("go.mod"), folder.resolve("go.mod"), StandardCopyOption.REPLACE_EXISTING);
         String failure;
         try {
             failure = run(
                     "go",
                     "build",
                     "-C",
-                    source.toString(),
+                    SOURCE.toString(),
                     "-mod=mod",
                     "-modfile=" + module,
                     "-o",
@@ -73,16 +73,48 @@ class KafkaGoClientsIT extends KafkaCluster {
         return Files.readString(output) + (hasEnded ? "" : command[0] + " did not end");
     }
 
+    /** Needs no module proxy. Debian's sarama is older, and has another import path. */
+    @Test
+    void shouldServeTheSaramaOfDebian(@TempDir Path goPath) throws Exception {
+        String need = "apt-get install golang-go golang-github-shopify-sarama-dev";
+        Path sarama = DEBIAN_GO_PATH.resolve("src/github.com/Shopify/sarama");
+        assumeTrue(Files.exists(sarama), "needs " + need);
+        link(goPath.resolve("src/github.com/IBM/sarama"), sarama);
+        link(goPath.resolve("src/holdfast.io/kafka-clients"), SOURCE);
+        Path program = goPath.resolve("debian-sarama");
+        ProcessBuilder build = new ProcessBuilder("go", "build", "-o", program.toString(), SOURCE + "/sarama/main.go");
+        build.environment()
+                .putAll(Map.of("GO111MODULE", "off", "CGO_ENABLED", "0", "GOPATH", goPath + ":" + DEBIAN_GO_PATH));
+        try (StartedProgram compiler = StartedProgram.start(build, goPath, need)) {
+            compiler.awaitSuccess();
+        }
+
+        produceAndRead(program, 3, 2_000);
+    }
+
+    private static void link(Path link, Path target) throws IOException {
+        Files.createDirectories(link.getParent());
+        Files.createSymbolicLink(link, target);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"franz-go", "sarama", "kafka-go"})
+    @Tag("slow")
     void shouldTakeABurstAndServeItToAGroup(String program) throws Exception {
-        client.topics().create(program, 24, 3);
+        String built = System.getProperty("holdfast.go-clients");
+        Path programs = built == null ? build() : Path.of(built);
 
-        String output = run(
-                programs.resolve(program).toString(), cluster.kafkaAddresses().split(",")[0], program);
+        produceAndRead(programs.resolve(program), 24, 100_000);
+    }
+
+    private static void produceAndRead(Path program, int partitions, int records) throws Exception {
+        String topic = program.getFileName().toString();
+        client.topics().create(topic, partitions, 3);
+
+        String output = run(program.toString(), cluster.kafkaAddress(1), topic, Integer.toString(records));
 
         assertThat(output).endsWith("passed\n");
-        assertThat(client.topics().offsets(program, Position.latest())).allMatch(end -> end > 0);
-        client.topics().delete(program);
+        assertThat(client.topics().offsets(topic, Position.latest())).allMatch(end -> end > 0);
+        client.topics().delete(topic);
     }
 }

@@ -12,12 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's command-line tools on a secured node, with the commands of docs/kafka.md. */
-@Tag("slow")
 class KafkaToolsIT extends HealthyCluster {
     private static final String PASSWORD = "correct-horse-battery";
 

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Paho, HiveMQ's client, MQTT.js and Mosquitto's programs with their default settings. Each program in {@code compat/mqtt/clients} runs on
  * Mosquitto first, which shows that it expects the right things, and then on three nodes.
  */
-@Tag("slow")
 class MqttClientsIT {
     private static final Path PROGRAMS = Path.of("compat/mqtt/clients").toAbsolutePath();
     /** Not on the PATH of most users. */

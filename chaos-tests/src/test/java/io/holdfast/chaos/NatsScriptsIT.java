@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ class NatsScriptsIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldServeGo() throws Exception {
         String need = "apt-get install golang-go golang-github-nats-io-go-nats-dev";
         assumeTrue(Files.exists(GO_PATH.resolve("src/github.com/nats-io/nats.go")), "needs " + need);

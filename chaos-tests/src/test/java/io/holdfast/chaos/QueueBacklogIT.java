@@ -12,11 +12,9 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.ReplicaRole;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that expire while nobody uses their partition. */
-@Tag("slow")
 class QueueBacklogIT {
     private static void publishExpiring(HoldfastClient client, int replicas, Duration ttl) {
         client.topics().create("t", 1, replicas);

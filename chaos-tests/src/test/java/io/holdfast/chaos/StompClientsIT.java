@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Spring's STOMP relay, and stompjs over WebSocket, with their default settings. Each program in {@code compat/stomp/clients} runs on
  * RabbitMQ first, which shows that it expects the right things.
  */
-@Tag("slow")
 class StompClientsIT {
     private static final Path PROGRAMS = Path.of("compat/stomp/clients").toAbsolutePath();
 

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Programs that rely on Kafka's transactions, each in a process of its own. Those of Streams, Flink and Spring are in {@code
  * compat/kafka/exactly-once}.
  */
-@Tag("slow")
 class TransactionProgramsIT extends KafkaCluster {
     private static final Path BUILT =
             Path.of("compat/kafka/exactly-once", "target").toAbsolutePath();
@@ -93,6 +92,7 @@ class TransactionProgramsIT extends KafkaCluster {
     /** The two ways to name transactions also differ in how Flink finds those of the dead process. */
     @ParameterizedTest
     @ValueSource(strings = {"INCREMENTING", "POOLING"})
+    @Tag("slow")
     void shouldCommitFlinksTransactionFromAnotherProcess(String naming) throws Exception {
         String copy = program("FlinkCopy", input, output, naming, folder + "/checkpoints");
         send(input, RECORDS);
@@ -128,6 +128,7 @@ class TransactionProgramsIT extends KafkaCluster {
 
     /** MirrorMaker's connector is the source: it copies the input to a topic that has the name of its cluster in front. */
     @Test
+    @Tag("slow")
     void shouldCopyExactlyOnceWithConnectOverAKill() throws Exception {
         String rest = "http://127.0.0.1:" + FreePort.find();
         Files.writeString(

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sessions of a node that is killed, and of a cluster that is killed. */
-@Tag("slow")
 @Tag("both-engines")
 class SessionCrashIT {
     private static final int DEVICES = 16;

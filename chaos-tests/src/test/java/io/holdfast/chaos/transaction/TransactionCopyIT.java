@@ -20,12 +20,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Open and aborted transactions in a replica that is copied from another one, and after all nodes were killed. */
-@Tag("slow")
 @Timeout(600)
 class TransactionCopyIT {
     private static final String TOPIC = "copied";

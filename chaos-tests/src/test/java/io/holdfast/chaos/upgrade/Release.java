@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * A released version, built from git once. The property {@code holdfast.released.LEVEL} can name a folder that has its jars already.
@@ -17,8 +16,8 @@ record Release(int level, Path jars) {
     /** The commit of each released feature level, from level 1 on. */
     private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd");
 
-    static IntStream levels() {
-        return IntStream.rangeClosed(1, COMMITS.size());
+    static int latestLevel() {
+        return COMMITS.size();
     }
 
     static Release build(int level) throws IOException, InterruptedException {

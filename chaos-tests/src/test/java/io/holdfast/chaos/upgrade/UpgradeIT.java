@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -46,9 +47,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades a cluster of each released version node by node under load, goes back, upgrades again and raises the feature level. */
-@Tag("slow")
+@Timeout(1_800) // includes the build of the released version
 class UpgradeIT {
     private static final int PARTITIONS = 3;
     private static final TopicConfig OF_LEVEL_2 =
@@ -63,17 +65,26 @@ class UpgradeIT {
     private KafkaProducer<String, String> kafka;
     private final List<String> steps = new ArrayList<>();
 
-    static Stream<Arguments> releases() {
-        return Release.levels()
+    static Stream<Arguments> earlierReleases() {
+        return IntStream.range(1, Release.latestLevel())
                 .boxed()
                 .flatMap(level -> Stream.of(Arguments.of(level, "ratis"), Arguments.of(level, "shared")));
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    @Timeout(1_800) // includes the build of the released version
-    void shouldLoseNothingAndKeepTheWayBack(int level, String engine) throws Exception {
-        Release release = Release.build(level);
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldLoseNothingAndKeepTheWayBackToTheLatestRelease(String engine) throws Exception {
+        upgradeUnderLoad(Release.build(Release.latestLevel()), engine);
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("slow")
+    void shouldLoseNothingAndKeepTheWayBackToAnEarlierRelease(int level, String engine) throws Exception {
+        upgradeUnderLoad(Release.build(level), engine);
+    }
+
+    private void upgradeUnderLoad(Release release, String engine) throws Exception {
         cluster = LocalCluster.createOnFreePorts(folder, 3, List.of("partitions:", "  engine: " + engine));
         cluster.setMoreJvmOptions(List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:+UseSerialGC"));
         cluster.nodes().forEach(node -> node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092")));

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The hold of a backup, on three nodes. */
-@Tag("slow")
 @Tag("both-engines")
 class BackupHoldIT {
     private static final Duration BRIEF = Duration.ofSeconds(1);
@@ -56,7 +55,7 @@ class BackupHoldIT {
                 write(client);
                 for (int node = 1; node <= 3; node++) {
                     cluster.node(node).kill();
-                    assertThat(cuts.take(Duration.ofSeconds(30)).logs())
+                    assertThat(cuts.take(TestCluster.PATIENCE).logs())
                             .map(log -> log.partitions().get(0).end())
                             .containsExactly(2L, 2L);
                     cluster.startAll();
