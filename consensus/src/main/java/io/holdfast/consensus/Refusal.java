@@ -3,6 +3,7 @@ package io.holdfast.consensus;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,21 @@ public final class Refusal extends RuntimeException {
     /** The same refusal, for a caller whose earlier requests may have had an effect, or may still have one. */
     public Refusal withUnknownOutcome() {
         return new Refusal(reason, WriteOutcome.WRITE_OUTCOME_UNKNOWN, message(), retryAfter, facts);
+    }
+
+    /**
+     * Whether the same request can succeed later. Only {@link #outcome} says whether it may have taken effect already.
+     *
+     * @param also further reasons that are temporary for the caller
+     */
+    public boolean isTemporary(ErrorReason... also) {
+        return switch (reason) {
+            case ERROR_REASON_NOT_LEADER,
+                    ERROR_REASON_UNAVAILABLE,
+                    ERROR_REASON_OVERLOADED,
+                    ERROR_REASON_DEADLINE_EXPIRED -> true;
+            default -> List.of(also).contains(reason);
+        };
     }
 
     public ErrorReason reason() {

@@ -7,6 +7,7 @@ import static io.holdfast.internal.v1.ShipmentOutcome.SHIPMENT_OUTCOME_RETURNED;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.OutboxRow;
 import io.holdfast.internal.v1.Shipment;
@@ -16,12 +17,13 @@ import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.WriteOutcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,19 +34,20 @@ import org.slf4j.LoggerFactory;
  */
 final class ShipmentSender {
     private static final Logger LOG = LoggerFactory.getLogger(ShipmentSender.class);
-    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration PAUSE_MIN = Duration.ofMillis(50);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
     private static final int EPOCH_BITS = 31;
 
     private final Parts parts;
     private final long term;
     private final List<OutboxRow> messages;
     private final PublishRequest batch;
-    private final CompletableFuture<Result> result = new CompletableFuture<>();
+
     /** Whether an attempt, also one of an earlier leader, may have stored the batch or may still do so. */
     private boolean isUncertain;
 
-    private long pauseNanos = PAUSE_NANOS_MIN;
+    /** What the next attempt does. */
+    private Supplier<CompletableFuture<Result>> step;
 
     record Parts(SessionShard shard, OutboxTargets destinations, Executor executor, Timer timer) {}
 
@@ -70,90 +73,78 @@ final class ShipmentSender {
         }
         messages.forEach(message -> request.addRecords(message.getMessage().getRecord()));
         batch = request.build();
+        step = batch.getTopicId() == 0 ? this::announceWithoutPlaces : this::append;
     }
 
     /** The future fails if the term ends. */
     CompletableFuture<Result> start() {
-        if (batch.getTopicId() == 0) {
-            announceWithoutPlaces();
-        } else {
-            append();
-        }
-        return result;
+        return Retry.doubling(PAUSE_MIN, PAUSE_MAX, parts.timer).run(this::attempt, failure -> leads());
     }
 
-    private void append() {
-        parts.destinations
+    private CompletableFuture<Result> attempt() {
+        return leads() ? step.get() : CompletableFuture.failedFuture(parts.shard.notLeader());
+    }
+
+    private CompletableFuture<Result> append() {
+        return parts.destinations
                 .append(batch)
-                .whenCompleteAsync(
-                        (results, failure) -> {
-                            if (failure == null) {
-                                announce(messages, results);
-                            } else {
-                                refused(refusal(failure));
-                            }
-                        },
-                        parts.executor);
+                .handleAsync(
+                        (places, failure) -> failure == null ? stored(places) : refused(refusal(failure)),
+                        parts.executor)
+                .thenCompose(next -> next);
     }
 
-    private void refused(Refusal refusal) {
+    private CompletableFuture<Result> refused(Refusal refusal) {
         isUncertain |= refusal.outcome() != WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
-        switch (refusal.reason()) {
+        return switch (refusal.reason()) {
             // A partition looks for a repeated batch before it looks at its keys.
-            case ERROR_REASON_KEYS_MOVED -> later(() -> end(SHIPMENT_OUTCOME_RETURNED, null));
-            case ERROR_REASON_TOPIC_DELETED -> {
-                if (isUncertain) { // subscribers may have got the messages before the deletion
-                    announceWithoutPlaces();
-                } else {
-                    later(() -> end(SHIPMENT_OUTCOME_RETURNED, null));
-                }
-            }
+            case ERROR_REASON_KEYS_MOVED -> returnAfterPause(refusal);
+            // Subscribers may have got the messages before the deletion.
+            case ERROR_REASON_TOPIC_DELETED -> isUncertain ? announceWithoutPlaces() : returnAfterPause(refusal);
             case ERROR_REASON_INVALID_REQUEST,
                     ERROR_REASON_INVALID_BATCH,
                     ERROR_REASON_RECORD_TOO_LARGE,
-                    ERROR_REASON_TOPIC_FULL -> {
-                if (isUncertain) {
-                    lookUp(refusal);
-                } else {
-                    giveUp(refusal);
-                }
-            }
-            default -> later(this::append);
-        }
+                    ERROR_REASON_TOPIC_FULL -> isUncertain ? lookUp(refusal) : giveUp(refusal);
+            default -> CompletableFuture.failedFuture(refusal);
+        };
+    }
+
+    private CompletableFuture<Result> returnAfterPause(Refusal refusal) {
+        step = () -> end(SHIPMENT_OUTCOME_RETURNED, null);
+        return CompletableFuture.failedFuture(refusal);
     }
 
     /** A leader checks sizes before it looks for a repeated batch. A full topic may get room, and then accept a late attempt. */
-    private void lookUp(Refusal refusal) {
-        parts.destinations
+    private CompletableFuture<Result> lookUp(Refusal refusal) {
+        return parts.destinations
                 .isStored(batch)
-                .whenCompleteAsync(
-                        (isStored, failure) -> {
-                            if (failure == null && isStored) {
-                                announceWithoutPlaces();
-                            } else if (failure != null || refusal.reason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
-                                later(this::append);
-                            } else {
-                                giveUp(refusal);
+                .thenComposeAsync(
+                        isStored -> {
+                            if (!isStored && refusal.reason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
+                                throw refusal;
                             }
+                            return isStored ? announceWithoutPlaces() : giveUp(refusal);
                         },
                         parts.executor);
     }
 
-    private void giveUp(Refusal refusal) {
-        end(messages.size() > 1 ? SHIPMENT_OUTCOME_RETURNED : SHIPMENT_OUTCOME_REFUSED, refusal);
+    private CompletableFuture<Result> giveUp(Refusal refusal) {
+        return end(messages.size() > 1 ? SHIPMENT_OUTCOME_RETURNED : SHIPMENT_OUTCOME_REFUSED, refusal);
     }
 
-    private void announceWithoutPlaces() {
+    private CompletableFuture<Result> announceWithoutPlaces() {
         PublishResult somewhere =
                 PublishResult.newBuilder().setPartition(batch.getPartition()).build();
-        announce(messages, Collections.nCopies(messages.size(), somewhere));
+        return stored(Collections.nCopies(messages.size(), somewhere));
+    }
+
+    private CompletableFuture<Result> stored(List<PublishResult> places) {
+        step = () -> announce(messages, places);
+        return attempt();
     }
 
     /** After a temporary failure, repeats the messages from the failed one on, so that the last of a subject stays the last. */
-    private void announce(List<OutboxRow> stored, List<PublishResult> places) {
-        if (hasLostTerm()) {
-            return;
-        }
+    private CompletableFuture<Result> announce(List<OutboxRow> stored, List<PublishResult> places) {
         List<CompletableFuture<Boolean>> calls = new ArrayList<>();
         for (int i = 0; i < stored.size(); i++) {
             OutboxRow message = stored.get(i);
@@ -161,13 +152,13 @@ final class ShipmentSender {
                     .published(message.getMessage(), batch.getTopicId(), places.get(i))
                     .handle((ok, failure) -> failure == null || isFinal(message, refusal(failure))));
         }
-        CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).thenRun(() -> {
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).thenCompose(ok -> {
             int failed = calls.stream().map(CompletableFuture::join).toList().indexOf(false);
             if (failed < 0) {
-                end(SHIPMENT_OUTCOME_DONE, null);
-            } else {
-                later(() -> announce(stored.subList(failed, stored.size()), places.subList(failed, places.size())));
+                return end(SHIPMENT_OUTCOME_DONE, null);
             }
+            step = () -> announce(stored.subList(failed, stored.size()), places.subList(failed, places.size()));
+            throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "a message has not reached its queues yet");
         });
     }
 
@@ -184,15 +175,9 @@ final class ShipmentSender {
 
     /** Whether the same call can succeed later. */
     static boolean isTemporary(Refusal refusal) {
-        return switch (refusal.reason()) {
-            case ERROR_REASON_NOT_LEADER,
-                    ERROR_REASON_UNAVAILABLE,
-                    ERROR_REASON_OVERLOADED,
-                    ERROR_REASON_DEADLINE_EXPIRED,
-                    ERROR_REASON_TOPIC_NOT_FOUND,
-                    ERROR_REASON_PARTITION_NOT_FOUND -> true;
-            default -> refusal.outcome() == WriteOutcome.WRITE_OUTCOME_UNKNOWN;
-        };
+        return refusal.isTemporary(
+                        ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, ErrorReason.ERROR_REASON_PARTITION_NOT_FOUND)
+                || refusal.outcome() == WriteOutcome.WRITE_OUTCOME_UNKNOWN;
     }
 
     static Refusal refusal(Throwable failure) {
@@ -202,27 +187,11 @@ final class ShipmentSender {
                         .withUnknownOutcome();
     }
 
-    private void later(Runnable step) {
-        long pause = pauseNanos;
-        pauseNanos = Math.min(PAUSE_NANOS_MAX, 2 * pause);
-        parts.timer.schedule(
-                () -> {
-                    if (!hasLostTerm()) {
-                        step.run();
-                    }
-                },
-                pause);
+    private boolean leads() {
+        return parts.shard.leadingTerm() == term;
     }
 
-    private boolean hasLostTerm() {
-        boolean hasLost = parts.shard.leadingTerm() != term;
-        if (hasLost) {
-            result.completeExceptionally(parts.shard.notLeader());
-        }
-        return hasLost;
-    }
-
-    private void end(ShipmentOutcome outcome, @Nullable Refusal refusal) {
-        result.complete(new Result(outcome, refusal));
+    private static CompletableFuture<Result> end(ShipmentOutcome outcome, @Nullable Refusal refusal) {
+        return CompletableFuture.completedFuture(new Result(outcome, refusal));
     }
 }

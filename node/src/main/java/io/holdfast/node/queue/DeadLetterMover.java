@@ -2,6 +2,8 @@ package io.holdfast.node.queue;
 
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -22,13 +24,14 @@ import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Sequence;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,18 +50,17 @@ final class DeadLetterMover {
     /** About the heap for the objects and the added headers of a letter. */
     private static final int LETTER_BYTES = 1 << 10;
 
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ClusterState state;
     private final DeadLetterWriter writer;
     private final DeadLetterExchangeSender routed;
     private final QueueMetrics metrics;
+    private final Retry retry;
     /** No move waits for it, because it would keep its records in memory. */
     private final MemoryShare memory;
-    /** Moves in progress. After a failure, {@link #notBefore} delays the next attempt. */
+    /** Moves in progress, also between their attempts. */
     private final Set<Move> moving = ConcurrentHashMap.newKeySet();
-
-    private final ConcurrentHashMap<Move, Long> notBefore = new ConcurrentHashMap<>();
 
     private record Move(GroupId partition, long queueGroupId) {}
 
@@ -67,12 +69,14 @@ final class DeadLetterMover {
             MemoryShare memory,
             DeadLetterWriter writer,
             DeadLetterExchangeSender routed,
-            QueueMetrics metrics) {
+            QueueMetrics metrics,
+            Timer timer) {
         this.routed = routed;
         this.state = state;
         this.writer = writer;
         this.metrics = metrics;
         this.memory = memory;
+        this.retry = Retry.every(RETRY_AFTER, timer);
     }
 
     /** Starts to move the dead records of a partition, in the background. */
@@ -81,19 +85,18 @@ final class DeadLetterMover {
         for (long queueGroupId : replica.queues().coordinator().deadLetters().groups()) {
             Move move = new Move(partition, queueGroupId);
             GroupRow group = group(state.image(), queueGroupId);
-            long notBeforeNanos = notBefore.getOrDefault(move, System.nanoTime());
-            if (group != null && System.nanoTime() - notBeforeNanos >= 0 && moving.add(move)) {
-                moveSome(replica, group).whenComplete((hasMoved, failure) -> {
-                    if (failure == null) {
-                        notBefore.remove(move);
-                    } else {
-                        failed(move, group, failure);
-                    }
-                    moving.remove(move);
-                    if (failure == null && hasMoved) {
-                        move(replica);
-                    }
-                });
+            if (group != null && moving.add(move)) {
+                AtomicBoolean hasFailed = new AtomicBoolean();
+                retry.run(() -> moveSome(replica, queueGroupId), failure -> {
+                            failed(move, group, failure, !hasFailed.getAndSet(true));
+                            return true;
+                        })
+                        .thenAccept(hasMoved -> {
+                            moving.remove(move);
+                            if (hasMoved) {
+                                move(replica);
+                            }
+                        });
             }
         }
     }
@@ -104,9 +107,9 @@ final class DeadLetterMover {
     }
 
     /** Letters can wait for hours, so only the first failure in a row is logged. */
-    private void failed(Move move, GroupRow group, Throwable failure) {
+    private void failed(Move move, GroupRow group, Throwable failure, boolean isFirst) {
         metrics.deadFailures.inc();
-        if (notBefore.put(move, System.nanoTime() + RETRY_NANOS) == null) {
+        if (isFirst) {
             LOG.info(
                     "cannot move the dead letters of group {} of {}/{} (topic id {}) yet: {}",
                     group.getName(),
@@ -118,14 +121,20 @@ final class DeadLetterMover {
     }
 
     /** Completes with whether it has moved any records. */
-    private CompletableFuture<Boolean> moveSome(PartitionReplica replica, GroupRow group) {
+    private CompletableFuture<Boolean> moveSome(PartitionReplica replica, long id) {
+        GroupRow group = group(state.image(), id);
+        if (group == null
+                || !replica.isOpen()
+                || !replica.queues().coordinator().isActive()) {
+            return CompletableFuture.completedFuture(false);
+        }
         DeadLetterSource source = replica.queues().coordinator().deadLetters();
-        return CompletableFuture.completedFuture(group.getGroupId()).thenCompose(id -> switch (source.next(id)) {
+        return switch (source.next(id)) {
             case NONE -> CompletableFuture.completedFuture(false);
             case TOPIC -> moveToTopic(replica, source, group);
             case EXCHANGE ->
                 source.oldestRouted(id, LETTERS_MAX).thenCompose(letters -> routed.send(replica, group, letters));
-        });
+        };
     }
 
     private CompletableFuture<Boolean> moveToTopic(PartitionReplica replica, DeadLetterSource source, GroupRow group) {

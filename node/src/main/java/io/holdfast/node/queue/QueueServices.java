@@ -55,7 +55,8 @@ public final class QueueServices implements AutoCloseable {
                 node.memory().share(MemoryUse.DEAD_LETTERS),
                 writer,
                 new DeadLetterExchangeSender(state, exchanges),
-                metrics);
+                metrics,
+                Timer.of(node.timer(), node.executor()));
         drains = new GroupDrains(node);
         ticker = new QueueTicker(state, mover, () -> gates.round(split), metrics, node.executor(), node.timer());
         sweeps = new SweepTicker(state, node.executor(), node.timer());

@@ -262,27 +262,20 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
 
     /** Ends the stream only for failures that a retry cannot resolve, not for partitions that temporarily have no leader. */
     private void polled(Throwable failure, long until) {
-        switch (Errors.refusal(failure).reason()) {
-            case ERROR_REASON_NOT_LEADER,
-                    ERROR_REASON_UNAVAILABLE,
-                    ERROR_REASON_OVERLOADED,
-                    ERROR_REASON_DEADLINE_EXPIRED,
-                    ERROR_REASON_DISK_FULL -> {
-                synchronized (this) {
-                    polling = false;
-                    if (System.nanoTime() - until >= 0
-                            && to.isReady()
-                            && Errors.refusal(failure).reason()
-                                    == ErrorReason.ERROR_REASON_OVERLOADED) { // it has waited for memory
-                        send(ReceiveResponse.newBuilder()
-                                .setPoll(queues.signOfLife())
-                                .build());
-                    }
-                }
-                timer.schedule(() -> executor.execute(this::pollIfMay), 100, TimeUnit.MILLISECONDS);
-            }
-            default -> fail(failure);
+        Refusal why = Errors.refusal(failure);
+        if (!why.isTemporary(ErrorReason.ERROR_REASON_DISK_FULL)) {
+            fail(failure);
+            return;
         }
+        synchronized (this) {
+            polling = false;
+            if (System.nanoTime() - until >= 0
+                    && to.isReady()
+                    && why.reason() == ErrorReason.ERROR_REASON_OVERLOADED) { // it has waited for memory
+                send(ReceiveResponse.newBuilder().setPoll(queues.signOfLife()).build());
+            }
+        }
+        timer.schedule(() -> executor.execute(this::pollIfMay), 100, TimeUnit.MILLISECONDS);
     }
 
     private void settle(SettleRequest request) {

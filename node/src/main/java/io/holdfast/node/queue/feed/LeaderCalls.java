@@ -3,6 +3,8 @@ package io.holdfast.node.queue.feed;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
@@ -29,9 +31,7 @@ import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.SettleResult;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -40,11 +40,7 @@ final class LeaderCalls implements FeedLeaders {
     /** Longer than a take waits. A leader that is paused answers no sooner. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final Set<ErrorReason> PASSING = Set.of(
-            ErrorReason.ERROR_REASON_NOT_LEADER,
-            ErrorReason.ERROR_REASON_UNAVAILABLE,
-            ErrorReason.ERROR_REASON_DEADLINE_EXPIRED);
+    private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
     private final NodeContext node;
     private final FeedCoordinators desks;
@@ -126,22 +122,12 @@ final class LeaderCalls implements FeedLeaders {
 
     /** Repeats a call whose leader has changed or failed, because the consumers' protocols have no error that asks for a retry. */
     private <T> CompletableFuture<T> untilAnswered(Supplier<CompletableFuture<T>> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        attempt(call, System.nanoTime() + Feed.PATIENCE.toNanos(), answer);
-        return answer;
-    }
-
-    private <T> void attempt(Supplier<CompletableFuture<T>> call, long deadlineNanos, CompletableFuture<T> answer) {
-        call.get().whenComplete((value, failure) -> {
-            if (failure == null) {
-                answer.complete(value);
-            } else if (PASSING.contains(Errors.refusal(failure).reason()) && System.nanoTime() - deadlineNanos < 0) {
-                Timer.of(node.timer(), node.executor())
-                        .schedule(() -> attempt(call, deadlineNanos, answer), RETRY_NANOS);
-            } else {
-                answer.completeExceptionally(failure);
-            }
-        });
+        return Retry.every(RETRY_AFTER, Timer.of(node.timer(), node.executor()))
+                .within(Feed.PATIENCE)
+                .run(call, failure -> {
+                    Refusal why = Errors.refusal(failure);
+                    return why.isTemporary() && why.reason() != ErrorReason.ERROR_REASON_OVERLOADED;
+                });
     }
 
     private <Q extends MessageLite, T> CompletableFuture<T> at(

@@ -1,5 +1,8 @@
 package io.holdfast.node.subject.router;
 
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
@@ -14,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ final class NodeBatchSender implements TopicWriter.Sender {
     private static final long RETRY_AFTER_INTERNAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final HomeLog log;
-    private final Timer timer;
+    private final Retry retry;
     /** Guarded by this object, like {@link #epoch}. */
     private @Nullable CompletableFuture<Long> producerId;
 
@@ -39,33 +41,30 @@ final class NodeBatchSender implements TopicWriter.Sender {
 
     NodeBatchSender(HomeLog log, Timer timer) {
         this.log = log;
-        this.timer = timer;
+        retry = Retry.with((failure, last) -> isInternal(failure) ? RETRY_AFTER_INTERNAL_NANOS : RETRY_NANOS, timer)
+                .within(PATIENCE);
     }
 
     /** Completes with one result for each record, and never fails. A batch of a transaction brings its own sequence. */
     @Override
     public CompletableFuture<List<PublishResult>> send(PublishRequest batch) {
         Attempts attempts = new Attempts(batch);
-        attempts.run();
-        return attempts.ended;
+        return retry.run(attempts::next, attempts::mayRepeat).exceptionally(attempts::lastResults);
     }
 
     /** Whether the same batch can succeed later. */
-    static boolean isTemporary(ItemError error) {
-        return switch (error.getReason()) {
-            case ERROR_REASON_NOT_LEADER,
-                    ERROR_REASON_UNAVAILABLE,
-                    ERROR_REASON_OVERLOADED,
-                    ERROR_REASON_QUOTA_EXCEEDED,
-                    ERROR_REASON_PARTITION_NOT_FOUND,
-                    ERROR_REASON_DEADLINE_EXPIRED -> true;
-            default -> false;
-        };
+    static boolean isTemporary(Refusal why) {
+        return why.isTemporary(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, ErrorReason.ERROR_REASON_PARTITION_NOT_FOUND);
+    }
+
+    /** A leader that stops can fail in any way. Each such attempt writes to its log. */
+    private static boolean isInternal(Throwable failure) {
+        return Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_INTERNAL;
     }
 
     private synchronized CompletableFuture<Sequence> nextSequence() {
         if (producerId == null || producerId.isCompletedExceptionally() || epoch == Integer.MAX_VALUE) {
-            producerId = caught(log::newProducerId);
+            producerId = FutureFailures.caught(log::newProducerId);
             epoch = 0;
         }
         int mine = epoch++;
@@ -77,18 +76,8 @@ final class NodeBatchSender implements TopicWriter.Sender {
         producerId = null;
     }
 
-    private static <T> CompletableFuture<T> caught(Supplier<CompletableFuture<T>> call) {
-        try {
-            return call.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
     /** One attempt follows the other, so they need no lock. */
-    private final class Attempts implements Runnable {
-        final CompletableFuture<List<PublishResult>> ended = new CompletableFuture<>();
-        private final long deadlineNanos = timer.nanoTime() + PATIENCE.toNanos();
+    private final class Attempts {
         private final List<PublishResult> results = new ArrayList<>();
         private PublishRequest batch;
         /** Whether an attempt may have stored records without saying so. */
@@ -97,53 +86,30 @@ final class NodeBatchSender implements TopicWriter.Sender {
         Attempts(PublishRequest batch) {
             this.batch = batch;
         }
+        /** Fails unless all records are stored. */
+        CompletableFuture<List<PublishResult>> next() {
+            return numbered()
+                    .thenCompose(log::publish)
+                    .thenApply(PublishResponse::getResultsList)
+                    .exceptionally(failure -> Collections.nCopies(batch.getRecordsCount(), failed(failure)))
+                    .thenApply(this::merge);
+        }
 
-        @Override
-        public void run() {
+        private CompletableFuture<PublishRequest> numbered() {
             if (batch.hasSequence()) {
-                publish();
-                return;
+                return CompletableFuture.completedFuture(batch);
             }
-            nextSequence().whenComplete((sequence, failure) -> {
-                if (failure == null) {
-                    batch = batch.toBuilder().setSequence(sequence).build();
-                    publish();
-                } else {
-                    answered(allFailed(Errors.ofRead(failure)));
+            return nextSequence().handle((sequence, failure) -> {
+                if (failure != null) {
+                    throw Errors.ofRead(failure);
                 }
+                batch = batch.toBuilder().setSequence(sequence).build();
+                return batch;
             });
         }
 
-        private void publish() {
-            caught(() -> log.publish(batch))
-                    .thenApply(PublishResponse::getResultsList)
-                    .exceptionally(this::allFailed)
-                    .thenAccept(this::answered);
-        }
-
-        private List<PublishResult> allFailed(Throwable failure) {
-            return Collections.nCopies(
-                    batch.getRecordsCount(),
-                    PublishResult.newBuilder().setError(Errors.item(failure)).build());
-        }
-
-        private void answered(List<PublishResult> answers) {
-            ItemError first = merge(answers);
-            if (first == null) {
-                ended.complete(results);
-            } else if (timer.nanoTime() - deadlineNanos < 0 && (isTemporary(first) || changesProducer(first))) {
-                timer.schedule(this, RETRY_NANOS);
-            } else if (timer.nanoTime() - deadlineNanos < 0 && first.getReason() == ErrorReason.ERROR_REASON_INTERNAL) {
-                // A leader that stops can fail in any way. Each such attempt writes to its log.
-                timer.schedule(this, RETRY_AFTER_INTERNAL_NANOS);
-            } else {
-                ended.complete(
-                        results.stream().map(result -> last(result, first)).toList());
-            }
-        }
-
-        /** Keeps the first success of each record, because a repetition calls it a duplicate. Returns the first error that remains. */
-        private @Nullable ItemError merge(List<PublishResult> answers) {
+        /** Keeps the first success of each record, because a repetition calls it a duplicate. Throws the first error that remains. */
+        private List<PublishResult> merge(List<PublishResult> answers) {
             ItemError first = null;
             for (int i = 0; i < answers.size(); i++) {
                 PublishResult answer = answers.get(i);
@@ -157,13 +123,21 @@ final class NodeBatchSender implements TopicWriter.Sender {
                     isUncertain |= answer.getError().getOutcome() != WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
                 }
             }
-            return first;
+            if (first != null) {
+                throw Errors.refusal(first);
+            }
+            return results;
+        }
+
+        boolean mayRepeat(Throwable failure) {
+            Refusal why = Errors.refusal(failure);
+            return isTemporary(why) || isInternal(why) || changesProducer(why);
         }
 
         /** A client may have sent batches with this producer's id. The batch gets another producer if none of it is stored. */
-        private boolean changesProducer(ItemError error) {
-            boolean isTaken = error.getReason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
-                    || error.getReason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED;
+        private boolean changesProducer(Refusal why) {
+            boolean isTaken = why.reason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
+                    || why.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED;
             if (!isTaken || batch.hasTransaction()) {
                 return false;
             }
@@ -176,15 +150,15 @@ final class NodeBatchSender implements TopicWriter.Sender {
         }
 
         /** Records after the first refused one fail because of it. A partition looks for a repeated batch before it looks at its keys. */
-        private PublishResult last(PublishResult result, ItemError first) {
-            if (!result.hasError()) {
-                return result;
-            }
-            ItemError.Builder error = first.toBuilder();
-            if (isUncertain && first.getReason() != ErrorReason.ERROR_REASON_KEYS_MOVED) {
-                error.setOutcome(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
-            }
-            return PublishResult.newBuilder().setError(error).build();
+        List<PublishResult> lastResults(Throwable failure) {
+            Refusal first = Errors.refusal(failure);
+            boolean isUnknown = isUncertain && first.reason() != ErrorReason.ERROR_REASON_KEYS_MOVED;
+            PublishResult failed = failed(isUnknown ? first.withUnknownOutcome() : first);
+            return results.stream().map(one -> one.hasError() ? failed : one).toList();
+        }
+
+        private static PublishResult failed(Throwable failure) {
+            return PublishResult.newBuilder().setError(Errors.item(failure)).build();
         }
     }
 }

@@ -6,6 +6,7 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishRequest;
@@ -183,7 +184,7 @@ final class TopicWriter {
             putBack(line, refused, refused.size() / 2);
         } else if (error != null) {
             fail(refused, error);
-            if (haveKeysMoved || NodeBatchSender.isTemporary(error)) {
+            if (haveKeysMoved || NodeBatchSender.isTemporary(Errors.refusal(error))) {
                 // The others have waited for the same partition.
                 fail(
                         takeAll(line),

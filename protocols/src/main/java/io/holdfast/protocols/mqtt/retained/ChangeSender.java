@@ -1,6 +1,7 @@
 package io.holdfast.protocols.mqtt.retained;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.RetainChange;
@@ -90,23 +91,29 @@ final class ChangeSender {
         return one.result;
     }
 
+    /** After a failure, the next attempt takes a new batch, because each change has its own deadline. */
     private void next() {
+        Retry.every(RETRY_AFTER, timer).run(this::sendBatch, failure -> true);
+    }
+
+    private CompletableFuture<List<RetainResult>> sendBatch() {
         List<Waiting> batch = takeBatch();
-        if (!batch.isEmpty()) {
-            // The result comes on the thread that applies entries.
-            CompletableFuture.completedFuture(
-                            batch.stream().map(Waiting::change).toList())
-                    .thenCompose(shard)
-                    .whenCompleteAsync(
-                            (results, failure) -> {
-                                if (failure == null) {
-                                    answered(batch, results);
-                                } else {
-                                    failed(batch, Errors.refusal(failure));
-                                }
-                            },
-                            executor);
+        if (batch.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
         }
+        // The result comes on the thread that applies entries.
+        return CompletableFuture.completedFuture(
+                        batch.stream().map(Waiting::change).toList())
+                .thenCompose(shard)
+                .whenCompleteAsync(
+                        (results, failure) -> {
+                            if (failure == null) {
+                                answered(batch, results);
+                            } else {
+                                failed(batch, Errors.refusal(failure));
+                            }
+                        },
+                        executor);
     }
 
     private synchronized List<Waiting> takeBatch() {
@@ -139,7 +146,6 @@ final class ChangeSender {
         boolean isFinal = why.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST;
         List<Waiting> ended = isFinal ? batch : putBackAndTakeOld(batch);
         release(ended);
-        timer.schedule(this::next, RETRY_AFTER.toNanos());
         ended.forEach(one -> one.result.completeExceptionally(isFinal ? why : why.withUnknownOutcome()));
     }
 

@@ -1,7 +1,9 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.router.TopicSender;
 import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
@@ -16,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 /** Takes the copies of one publisher's messages to their destinations. Each destination gets them in the order of the calls. Any thread. */
 final class CopySender {
     /** How long the copies of a message wait for memory of the node, while none of them gets any. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** A filling temporary queue, or one that dead-letters the copy, answers late. This limit slows publishers that do not wait for answers. */
     private static final long UNANSWERED_BYTES_MAX = 1 << 20;
     /** About the heap of a copy, besides its body. */
     private static final long COPY_BYTES = 500;
 
-    private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
+    private static final Duration RETRY_AFTER = Duration.ofMillis(10);
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     final TopicSender topics;
@@ -100,9 +102,8 @@ final class CopySender {
         private final boolean mayWait;
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
-        // One attempt follows the other, so these need no lock.
+        // One attempt follows the other, so it needs no lock.
         private int next;
-        private @Nullable Long untilNanos;
 
         // Guarded by this object.
         private int open;
@@ -116,13 +117,13 @@ final class CopySender {
         }
 
         CompletableFuture<Void> proceed() {
-            for (; next < copies.size(); next++) {
+            while (next < copies.size()) {
+                MessageCopy copy = copies.get(next++);
                 try {
-                    begin(copies.get(next));
-                    untilNanos = null;
+                    begin(copy);
                 } catch (Refusal refusal) {
-                    if (refusal.reason() == ErrorReason.ERROR_REASON_OVERLOADED && waits()) {
-                        timer.schedule(this::proceed, RETRY_NANOS);
+                    if (mayWait && lacksMemory(refusal)) {
+                        beginLater(copy);
                         return begun;
                     }
                     ended(PublishOutcome.FAILED);
@@ -133,11 +134,20 @@ final class CopySender {
             return begun;
         }
 
-        private boolean waits() {
-            if (untilNanos == null) {
-                untilNanos = timer.nanoTime() + PATIENCE_NANOS;
-            }
-            return mayWait && timer.nanoTime() - untilNanos < 0;
+        private void beginLater(MessageCopy copy) {
+            Retry.every(RETRY_AFTER, timer)
+                    .within(PATIENCE)
+                    .run(() -> DONE.thenRun(() -> begin(copy)), this::lacksMemory)
+                    .whenComplete((ok, failure) -> {
+                        if (failure != null) {
+                            ended(PublishOutcome.FAILED);
+                        }
+                        proceed();
+                    });
+        }
+
+        private boolean lacksMemory(Throwable failure) {
+            return Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_OVERLOADED;
         }
 
         private void begin(MessageCopy copy) {

@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.channel;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
@@ -33,7 +34,7 @@ final class NodeTransactions {
     /** A coordinator can remove an id that is not used. */
     private static final long REOPEN_AFTER_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final NodeContext node;
     private final ApiCalls calls;
@@ -175,39 +176,21 @@ final class NodeTransactions {
                 });
     }
 
-    private <Q, R> CompletableFuture<R> repeated(MethodDescriptor<Q, R> method, Q request) {
-        CompletableFuture<R> answer = new CompletableFuture<>();
-        attempt(method, request, answer, timer.nanoTime() + TIMEOUT.toNanos());
-        return answer;
-    }
-
     /** The answer comes on the thread that applies entries, which must do nothing else. */
-    private <Q, R> void attempt(
-            MethodDescriptor<Q, R> method, Q request, CompletableFuture<R> answer, long untilNanos) {
-        calls.call(node.ownRequest().withDeadline(TIMEOUT.dividedBy(4)), method, request)
-                .whenCompleteAsync(
+    private <Q, R> CompletableFuture<R> repeated(MethodDescriptor<Q, R> method, Q request) {
+        return Retry.every(RETRY_AFTER, timer)
+                .within(TIMEOUT)
+                .run(
+                        () -> calls.call(node.ownRequest().withDeadline(TIMEOUT.dividedBy(4)), method, request),
+                        failure -> Errors.refusal(failure).isTemporary())
+                .handleAsync(
                         (response, failure) -> {
-                            Refusal why = failure == null ? null : Errors.refusal(failure);
-                            if (why == null) {
-                                answer.complete(response);
-                            } else if (!isPassing(why)) {
-                                answer.completeExceptionally(why);
-                            } else if (timer.nanoTime() - untilNanos < 0) {
-                                timer.schedule(() -> attempt(method, request, answer, untilNanos), RETRY_NANOS);
-                            } else {
-                                answer.completeExceptionally(why.withUnknownOutcome());
+                            if (failure == null) {
+                                return response;
                             }
+                            Refusal why = Errors.refusal(failure);
+                            throw why.isTemporary() ? why.withUnknownOutcome() : why;
                         },
                         node.executor());
-    }
-
-    private static boolean isPassing(Refusal why) {
-        return switch (why.reason()) {
-            case ERROR_REASON_NOT_LEADER,
-                    ERROR_REASON_UNAVAILABLE,
-                    ERROR_REASON_OVERLOADED,
-                    ERROR_REASON_DEADLINE_EXPIRED -> true;
-            default -> false;
-        };
     }
 }

@@ -1,7 +1,8 @@
 package io.holdfast.protocols.rabbitmq.exchange;
 
 import com.google.common.collect.Lists;
-import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Retry;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.DeleteQueuesCommand;
@@ -9,11 +10,11 @@ import io.holdfast.internal.v1.QueueName;
 import io.holdfast.internal.v1.TopologyCommand;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.DeclaredQueue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class QueueRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRemoval.class);
     private static final int QUEUES_AT_ONCE_MAX = 1_000;
-    private static final long RETRY_MS = 500;
+    private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     private final NodeContext node;
     private final TopologyChanges changes;
@@ -44,40 +45,29 @@ final class QueueRemoval {
 
     /** Completes when they are gone, or the node stops. It never fails. */
     CompletableFuture<Void> remove(Collection<DeclaredQueue> queues) {
-        List<CompletableFuture<Void>> parts = new ArrayList<>();
+        List<CompletableFuture<?>> parts = new ArrayList<>();
         for (List<DeclaredQueue> neighbours : queues.stream()
                 .collect(Collectors.groupingBy(queue -> queue.getDeclaration().getNamespace()))
                 .values()) {
             for (List<DeclaredQueue> part : Lists.partition(neighbours, QUEUES_AT_ONCE_MAX)) {
-                CompletableFuture<Void> gone = new CompletableFuture<>();
-                parts.add(gone);
-                attempt(part, gone);
+                parts.add(Retry.every(RETRY_AFTER, Timer.of(node.timer())).run(() -> attempt(part), failure -> {
+                    LOG.debug("could not delete {} queues: {}", part.size(), failure.getMessage());
+                    return !isStopped;
+                }));
             }
         }
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).exceptionally(stopped -> null);
     }
 
-    private void attempt(List<DeclaredQueue> queues, CompletableFuture<Void> gone) {
+    private CompletableFuture<Boolean> attempt(List<DeclaredQueue> queues) {
         if (isStopped) {
-            gone.complete(null);
-            return;
+            return CompletableFuture.completedFuture(false);
         }
-        changes.run(
-                        node.ownRequest(),
-                        image -> queues.stream().anyMatch(image.namespaces()::has)
-                                ? TopologyStep.change(command(image, queues))
-                                : TopologyStep.unchanged())
-                .whenComplete((isChanged, failure) -> {
-                    if (failure == null || isStopped) {
-                        gone.complete(null);
-                        return;
-                    }
-                    LOG.debug(
-                            "deleting {} queues again: {}",
-                            queues.size(),
-                            FutureFailures.of(failure).toString());
-                    node.timer().schedule(() -> attempt(queues, gone), RETRY_MS, TimeUnit.MILLISECONDS);
-                });
+        return changes.run(
+                node.ownRequest(),
+                image -> queues.stream().anyMatch(image.namespaces()::has)
+                        ? TopologyStep.change(command(image, queues))
+                        : TopologyStep.unchanged());
     }
 
     void stop() {

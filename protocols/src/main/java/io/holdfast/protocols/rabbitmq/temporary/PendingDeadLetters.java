@@ -1,15 +1,17 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
+import io.holdfast.consensus.Retry;
+import io.holdfast.consensus.Timer;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
 import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.task.SerialExecutor;
 import io.holdfast.v1.QueueDeclaration;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -22,8 +24,8 @@ final class PendingDeadLetters {
     /** The queues of a node share the memory for letters on their way. */
     private static final long IN_FLIGHT_BYTES_MAX = 2 << 20;
 
-    private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(8);
 
     private final QueueDeclaration queue;
     private final QueueSettings settings;
@@ -64,17 +66,15 @@ final class PendingDeadLetters {
             Letter letter = waiting.remove();
             inFlight.incrementAndGet();
             inFlightBytes.addAndGet(letter.entry.bytes);
-            attempt(letter, new Attempts(), FIRST_RETRY_NANOS);
+            send(letter);
         }
     }
 
-    private void attempt(Letter letter, Attempts attempts, long retryNanos) {
-        route(letter, attempts).whenComplete((result, failure) -> {
-            if (failure != null) {
-                long nextNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
-                node.clock().at(node.clock().now() + retryNanos, () -> attempt(letter, attempts, nextNanos));
-                return;
-            }
+    private void send(Letter letter) {
+        Attempts attempts = new Attempts();
+        Timer timer = (task, nanos) -> node.clock().at(node.clock().now() + nanos, task);
+        Retry retry = Retry.doubling(PAUSE_MIN, PAUSE_MAX, timer);
+        retry.run(() -> route(letter, attempts), failure -> true).thenAccept(result -> {
             if (result == Result.UNFIT) {
                 node.metrics().lostDeadLetters.inc();
             }
@@ -86,18 +86,14 @@ final class PendingDeadLetters {
     }
 
     private CompletableFuture<Result> route(Letter letter, Attempts attempts) {
-        try {
-            return node.deadLetters()
-                    .send(
-                            queue.getNamespace(),
-                            queue.getName(),
-                            letter.exchange,
-                            settings.deadLetterRoutingKey(),
-                            letter.entry.message,
-                            letter.cause,
-                            attempts);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return node.deadLetters()
+                .send(
+                        queue.getNamespace(),
+                        queue.getName(),
+                        letter.exchange,
+                        settings.deadLetterRoutingKey(),
+                        letter.entry.message,
+                        letter.cause,
+                        attempts);
     }
 }

@@ -129,7 +129,8 @@ final class OutboxWatch {
                                 answered(asked, response.getResultsMap());
                             } else {
                                 timer.schedule(
-                                        () -> thread.execute(() -> answered(asked, Map.of())), ShardLink.RETRY_NANOS);
+                                        () -> thread.execute(() -> answered(asked, Map.of())),
+                                        ShardLink.RETRY_AFTER.toNanos());
                             }
                         },
                         thread);

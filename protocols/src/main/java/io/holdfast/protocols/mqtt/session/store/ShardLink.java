@@ -3,6 +3,7 @@ package io.holdfast.protocols.mqtt.session.store;
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ConfirmSessionsResponse;
 import io.holdfast.internal.v1.SessionAnswer;
@@ -46,7 +47,7 @@ final class ShardLink {
     /** A little longer than the shard waits for a silent owner. */
     static final Duration PATIENCE = Duration.ofSeconds(12);
 
-    static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int BATCH_BYTES = 64 << 10;
@@ -181,14 +182,12 @@ final class ShardLink {
     /** Repeats a call until it has an answer, or the patience ends. */
     private <T> void call(Supplier<CompletableFuture<T>> attempt, Consumer<T> onAnswer, List<Request> sent) {
         isCalling = true;
-        attempt.get()
+        Retry.every(RETRY_AFTER, timer)
+                .run(attempt, failure -> isPatient())
                 .whenCompleteAsync(
                         (answer, failure) -> {
                             if (failure == null) {
                                 onAnswer.accept(answer);
-                            } else if (isPatient()) {
-                                timer.schedule(() -> thread.execute(() -> call(attempt, onAnswer, sent)), RETRY_NANOS);
-                                return;
                             } else {
                                 giveUp(sent, Errors.refusal(failure));
                             }
