@@ -82,6 +82,11 @@ public final class Refusal extends RuntimeException {
                 Map.of());
     }
 
+    public static Refusal stopping() {
+        return later(
+                ErrorReason.ERROR_REASON_UNAVAILABLE, "use another node: this one is stopping", Duration.ofMillis(100));
+    }
+
     /** A copied checkpoint has replaced the state before the result of a proposal was known. */
     public static Refusal replacedMeanwhile() {
         return new Refusal(

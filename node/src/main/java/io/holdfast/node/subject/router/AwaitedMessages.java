@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.UserIdRules;
+import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;

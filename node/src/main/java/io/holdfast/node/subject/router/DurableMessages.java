@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
 import io.holdfast.node.subject.live.RecordLocation;

@@ -1,11 +1,12 @@
 package io.holdfast.node.subject.router;
 
-import com.codahale.metrics.Gauge;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.log.LogServices;
+import io.holdfast.node.log.producer.HomeLog;
+import io.holdfast.node.log.producer.NodeBatchSender;
+import io.holdfast.node.log.producer.NodeProducer;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
@@ -44,7 +45,7 @@ public final class Router implements AutoCloseable {
     final UserRates rates;
     final Timer timer;
     final RouterMetrics metrics;
-    final HomeWriter writer;
+    private final NodeProducer producer;
     final RecentMetadata recentMetadata;
 
     private final FallbackTopic fallback;
@@ -80,15 +81,7 @@ public final class Router implements AutoCloseable {
         this.rates = rates;
         this.timer = timer;
         metrics = new RouterMetrics(node.metrics().registry());
-        writer = new HomeWriter(
-                new TopicWriter.Resources(
-                        id -> state.image().topic(id),
-                        new NodeBatchSender(log, timer),
-                        node.config().limits(),
-                        node.executor(),
-                        timer),
-                node.memory().share(MemoryUse.WRITES));
-        node.metrics().registry().register("holdfast.router.unstored.bytes", (Gauge<Long>) writer::bytes);
+        producer = new NodeProducer(node, new NodeBatchSender(log, timer), timer);
         recentMetadata = new RecentMetadata(lease, timer::nanoTime);
         fallback = new FallbackTopic(node, recentMetadata);
         feed = new LogFeed(state, bus, this::relay, metrics, node.executor(), timer::nanoTime);
@@ -138,6 +131,10 @@ public final class Router implements AutoCloseable {
         }
     }
 
+    public NodeProducer producer() {
+        return producer;
+    }
+
     public RecentMetadata recentMetadata() {
         return recentMetadata;
     }
@@ -153,20 +150,15 @@ public final class Router implements AutoCloseable {
 
     void nextPeriod() {
         period.incrementAndGet();
-        writer.forgetDeletedTopics();
+        producer.forgetDeletedTopics();
         feed.forgetRemovedReplicas();
     }
 
     /** @throws Refusal if the node stops */
     void checkServing() {
         if (isDraining) {
-            throw stopping();
+            throw Refusal.stopping();
         }
-    }
-
-    public static Refusal stopping() {
-        return Refusal.later(
-                ErrorReason.ERROR_REASON_UNAVAILABLE, "use another node: this one is stopping", Duration.ofMillis(100));
     }
 
     /**
@@ -176,11 +168,11 @@ public final class Router implements AutoCloseable {
     public void drain() {
         isDraining = true;
         try {
-            writer.drain().get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+            producer.drain().get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("{} bytes of messages are not stored in their homes yet, while this node stops", writer.bytes());
+            LOG.warn("{} bytes of messages are not stored in their homes yet, while this node stops", producer.bytes());
         }
     }
 

@@ -5,17 +5,13 @@ import com.codahale.metrics.MetricRegistry;
 
 /** The metrics of a node's {@link Router}. */
 final class RouterMetrics {
-    final Counter stored;
-    /** Messages that were accepted, but that their home has refused or not confirmed. */
-    final Counter notStored;
 
     final Counter fed;
     /** Offsets that the feed has passed without reading them. */
     final Counter skipped;
 
     RouterMetrics(MetricRegistry registry) {
-        stored = registry.counter("holdfast.router.stored");
-        notStored = registry.counter("holdfast.router.not.stored");
+
         fed = registry.counter("holdfast.router.feed.records");
         skipped = registry.counter("holdfast.router.feed.skipped");
     }

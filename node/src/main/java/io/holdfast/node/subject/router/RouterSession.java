@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.UserIdRules;
+import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveBus;
@@ -53,7 +54,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         this.listener = listener;
         access = new SessionAccess(router.node.access(), contexts, router::period);
         destinations = new SubjectDestinations(router, access);
-        writes = new SessionWrites(router.writer, router.metrics, false);
+        writes = new SessionWrites(router.producer(), false);
         pauses = new PublisherBackpressure(router, contexts);
         stores = new SessionStores(router, writes);
         awaited = new AwaitedMessages(router, this, destinations, writes, stores);

@@ -2,6 +2,7 @@ package io.holdfast.node.subject.router;
 
 import com.google.common.base.Suppliers;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.record.LogRecord;

@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.PausableSender;
@@ -30,7 +31,7 @@ public final class TopicSender implements PausableSender {
     public TopicSender(Router router, Supplier<RequestContext> contexts) {
         this.router = router;
         access = new SessionAccess(router.node.access(), contexts, router::period);
-        writes = new SessionWrites(router.writer, router.metrics, true);
+        writes = new SessionWrites(router.producer(), true);
         pauses = new PublisherBackpressure(router, contexts);
     }
 
@@ -49,7 +50,7 @@ public final class TopicSender implements PausableSender {
     }
 
     /**
-     * Stores a record once, after the earlier ones for this topic. Live subscribers do not get it. See {@link PendingRecord} for the parameters.
+     * Stores a record once, after the earlier ones for this topic. Live subscribers do not get it. See {@link SessionWrites#add} for the parameters.
      *
      * @throws Refusal OVERLOADED if the node has no memory left; UNAVAILABLE if it stops
      */

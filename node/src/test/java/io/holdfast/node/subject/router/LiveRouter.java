@@ -1,6 +1,7 @@
 package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Timer;
+import io.holdfast.node.log.producer.FakeHomeLog;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.security.UserRates;
 import io.holdfast.node.subject.live.LiveBus;

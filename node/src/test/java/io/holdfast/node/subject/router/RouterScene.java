@@ -19,6 +19,7 @@ import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.log.producer.FakeHomeLog;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;

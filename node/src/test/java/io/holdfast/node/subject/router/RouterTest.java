@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.node.log.producer.FakeHomeLog;
 import io.holdfast.node.metadata.MetadataLeases;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -296,13 +297,13 @@ class RouterTest {
         }
         CompletableFuture<Void> pause = session.pause();
         assertThat(pause).isNotDone();
-        assertThat(scene.router.writer.bytes()).isGreaterThan(3L * LARGE.length());
+        assertThat(scene.router.producer().bytes()).isGreaterThan(3L * LARGE.length());
         assertThat(session.kept().stored()).isCompleted();
 
         way.completeExceptionally(FakeHomeLog.NO_ANSWER);
 
         assertThat(pause).isCompleted();
-        assertThat(scene.router.writer.bytes()).isZero();
+        assertThat(scene.router.producer().bytes()).isZero();
     }
 
     @Test
@@ -320,7 +321,7 @@ class RouterTest {
 
         assertRefused(ErrorReason.ERROR_REASON_OVERLOADED, () -> session.publish(message("orders.eu", "3")));
         answerAll();
-        assertThat(scene.router.writer.bytes()).isZero();
+        assertThat(scene.router.producer().bytes()).isZero();
     }
 
     @Test
@@ -351,7 +352,7 @@ class RouterTest {
     @Test
     void shouldFinishAcceptedMessagesAndRefuseNewWorkWhenTheNodeStops() {
         session.publish(message("orders.eu", "1"));
-        CompletableFuture<Void> drained = scene.router.writer.drain();
+        CompletableFuture<Void> drained = scene.router.producer().drain();
         assertThat(drained).isNotDone();
         answerAll();
         assertThat(drained).isCompleted();

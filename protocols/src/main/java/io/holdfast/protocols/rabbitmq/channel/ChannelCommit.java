@@ -2,10 +2,10 @@ package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.node.log.producer.TransactionSender;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.subject.router.TransactionSender;
 import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.TransactionRef;
@@ -70,7 +70,7 @@ final class ChannelCommit {
     }
 
     private CompletableFuture<Void> write(TransactionRef transaction) {
-        TransactionSender sender = new TransactionSender(parts.router(), transaction);
+        TransactionSender sender = new TransactionSender(parts.router().producer(), transaction);
         boolean canSchedule = parts.node().state().image().supports(FeatureLevel.THIRD);
         // Delayed copies come last, because a batch has only one kind.
         CompletableFuture<Void> written = CompletableFuture.allOf(

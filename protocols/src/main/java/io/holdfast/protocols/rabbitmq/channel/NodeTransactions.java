@@ -8,7 +8,6 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.subject.router.Router;
 import io.holdfast.v1.AbortTransactionRequest;
 import io.holdfast.v1.CommitTransactionRequest;
 import io.holdfast.v1.ErrorReason;
@@ -78,7 +77,7 @@ final class NodeTransactions {
 
     private synchronized CompletableFuture<Id> borrow() {
         if (drained != null) {
-            return CompletableFuture.failedFuture(Router.stopping());
+            return CompletableFuture.failedFuture(Refusal.stopping());
         }
         if (!free.isEmpty()) {
             return CompletableFuture.completedFuture(free.pop());

@@ -17,7 +17,6 @@ import io.holdfast.internal.v1.SessionStepResult;
 import io.holdfast.internal.v1.SessionVerdict;
 import io.holdfast.internal.v1.WriteSessionsResponse;
 import io.holdfast.node.request.Errors;
-import io.holdfast.node.subject.router.Router;
 import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -128,7 +127,7 @@ final class ShardLink {
                 }
             });
         } catch (RejectedExecutionException stopped) {
-            request.result.completeExceptionally(Router.stopping());
+            request.result.completeExceptionally(Refusal.stopping());
         }
         return request.result;
     }

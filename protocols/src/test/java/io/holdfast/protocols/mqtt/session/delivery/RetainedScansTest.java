@@ -2,12 +2,12 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.RecordLocation;
-import io.holdfast.node.subject.router.Router;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.Subject;
@@ -39,7 +39,7 @@ class RetainedScansTest {
     /** Pages of two. */
     private CompletableFuture<RetainedMessages.Page> read(@Nullable Subject after) {
         if (failures-- > 0) {
-            return CompletableFuture.failedFuture(Router.stopping());
+            return CompletableFuture.failedFuture(Refusal.stopping());
         }
         List<RetainedMessages.Retained> page = (after == null ? subjects : subjects.tailSet(after, false))
                 .stream()

@@ -1,7 +1,8 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.producer.ProducerTable;
+import io.holdfast.node.subject.router.SteppedTime;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
@@ -18,13 +19,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Partitions that know their producers, and answer when the test says so. They refuse a batch with a value that begins with "bad". */
-final class FakeHomeLog implements HomeLog {
-    static final Refusal NO_ANSWER = new Refusal(
+public final class FakeHomeLog implements HomeLog {
+    public static final Refusal NO_ANSWER = new Refusal(
             ErrorReason.ERROR_REASON_UNAVAILABLE, WriteOutcome.WRITE_OUTCOME_UNKNOWN, "no answer", null, Map.of());
 
-    final List<Call> calls = new ArrayList<>();
+    public final List<Call> calls = new ArrayList<>();
     /** Of all partitions, in the order of time. */
-    final List<Record> stored = new ArrayList<>();
+    public final List<Record> stored = new ArrayList<>();
 
     long keysVersion;
     long producers;
@@ -32,7 +33,7 @@ final class FakeHomeLog implements HomeLog {
     private final Map<String, ProducerTable> tables = new HashMap<>();
     private final Set<String> messageIds = new HashSet<>();
 
-    record Call(PublishRequest request, CompletableFuture<PublishResponse> answer) {}
+    public record Call(PublishRequest request, CompletableFuture<PublishResponse> answer) {}
 
     @Override
     public CompletableFuture<PublishResponse> publish(PublishRequest request) {
@@ -46,13 +47,13 @@ final class FakeHomeLog implements HomeLog {
         return CompletableFuture.completedFuture(++producers);
     }
 
-    void answerAll(SteppedTime time) {
+    public void answerAll(SteppedTime time) {
         for (time.run(); !calls.isEmpty(); time.run()) {
             answer(calls.remove(0));
         }
     }
 
-    void answer(Call call) {
+    public void answer(Call call) {
         CompletableFuture<PublishResponse> result = apply(call.request);
         result.whenComplete((response, refusal) -> {
             if (refusal == null) {
@@ -64,7 +65,7 @@ final class FakeHomeLog implements HomeLog {
     }
 
     /** Stores or refuses a batch, and tells nobody. */
-    CompletableFuture<PublishResponse> apply(PublishRequest request) {
+    public CompletableFuture<PublishResponse> apply(PublishRequest request) {
         if (request.getRecordsList().stream()
                 .anyMatch(record -> record.getValue().toStringUtf8().startsWith("bad"))) {
             return CompletableFuture.failedFuture(Refusal.invalid("a record is bad"));
@@ -109,7 +110,7 @@ final class FakeHomeLog implements HomeLog {
         return PublishResult.newBuilder().setOffset(stored.size() - 1);
     }
 
-    List<String> values() {
+    public List<String> values() {
         return stored.stream().map(record -> record.getValue().toStringUtf8()).toList();
     }
 }

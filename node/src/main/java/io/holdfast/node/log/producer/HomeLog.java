@@ -1,4 +1,4 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.request.NodeContext;
@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The logs of all nodes, as the router writes to them: in the node's own name. Any thread. A method may throw its refusal. */
-interface HomeLog {
+public interface HomeLog {
     /** The time of one attempt. A leader that is cut off may never answer. */
     Duration ATTEMPT = Duration.ofSeconds(5);
 

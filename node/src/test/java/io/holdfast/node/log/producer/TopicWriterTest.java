@@ -1,4 +1,4 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,7 +8,8 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig.Limits;
-import io.holdfast.node.subject.router.FakeHomeLog.Call;
+import io.holdfast.node.log.producer.FakeHomeLog.Call;
+import io.holdfast.node.subject.router.SteppedTime;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;

@@ -1,8 +1,14 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.Map;
@@ -10,12 +16,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Stores the messages of all sessions of this node in their homes, and bounds the memory of those that wait. Any thread. */
-final class HomeWriter {
+/** Stores the messages of all sessions of this node in their topics, and bounds the memory of those that wait. Any thread. */
+public final class NodeProducer {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
     private static final int SMALL_BYTES = 64 << 10;
 
     final TopicWriter.Resources resources;
+    final Counter stored;
+    /** Messages that were accepted, but that their topic has refused or not confirmed. */
+    final Counter notStored;
 
     private final Map<Long, TopicWriter> writers = new ConcurrentHashMap<>();
     private final MemoryShare share;
@@ -23,9 +32,24 @@ final class HomeWriter {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean isDraining;
 
-    HomeWriter(TopicWriter.Resources resources, MemoryShare share) {
+    public NodeProducer(NodeContext node, NodeBatchSender sender, Timer timer) {
+        this(
+                new TopicWriter.Resources(
+                        id -> node.state().image().topic(id),
+                        sender,
+                        node.config().limits(),
+                        node.executor(),
+                        timer),
+                node.memory().share(MemoryUse.WRITES),
+                node.metrics().registry());
+    }
+
+    NodeProducer(TopicWriter.Resources resources, MemoryShare share, MetricRegistry metrics) {
         this.resources = resources;
         this.share = share.limitTo(resources.limits().nodeBytesInFlightMax());
+        stored = metrics.counter("holdfast.router.stored");
+        notStored = metrics.counter("holdfast.router.not.stored");
+        metrics.register("holdfast.router.unstored.bytes", (Gauge<Long>) bytes::get);
     }
 
     /**
@@ -43,7 +67,7 @@ final class HomeWriter {
         share.take(messageBytes);
         if (isDraining) {
             release(messageBytes);
-            throw Router.stopping();
+            throw Refusal.stopping();
         }
         if (!hasRoom) {
             share.askForMore();
@@ -75,17 +99,17 @@ final class HomeWriter {
         return bytes.get() > share.available() / 3;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes.get();
     }
 
     /** The writer of a deleted topic still reports its messages. */
-    void forgetDeletedTopics() {
+    public void forgetDeletedTopics() {
         writers.keySet().removeIf(id -> resources.topics().apply(id) == null);
     }
 
     /** Refuses further messages. Completes when the earlier ones have their results. */
-    CompletableFuture<Void> drain() {
+    public CompletableFuture<Void> drain() {
         isDraining = true;
         release(0);
         return drained;

@@ -1,4 +1,4 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.LogRecord;
@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the records of one transaction of this node, in batches and each once. As with {@link TopicSender}, its owner checks the
+ * Stores the records of one transaction of this node, in batches and each once. Its owner checks the
  * permissions. The owner also bounds their size. One thread at a time.
  */
 public final class TransactionSender {
@@ -29,9 +29,9 @@ public final class TransactionSender {
 
     private record Partition(long topicId, int number) {}
 
-    public TransactionSender(Router router, TransactionRef transaction) {
+    public TransactionSender(NodeProducer producer, TransactionRef transaction) {
         this.transaction = transaction;
-        shared = router.writer.resources;
+        shared = producer.resources;
         resources = new TopicWriter.Resources(
                 shared.topics(), this::send, shared.limits(), shared.executor(), shared.timer());
     }

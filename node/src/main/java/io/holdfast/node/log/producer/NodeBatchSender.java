@@ -1,4 +1,4 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * begins at sequence 0. So the partition recognizes a repeated batch, fences a late one, and the node keeps no sequences. This needs one
  * batch at a time per partition. Any thread.
  */
-final class NodeBatchSender implements TopicWriter.Sender {
+public final class NodeBatchSender implements TopicWriter.Sender {
     /** How long a batch is repeated. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -39,7 +39,7 @@ final class NodeBatchSender implements TopicWriter.Sender {
 
     private int epoch;
 
-    NodeBatchSender(HomeLog log, Timer timer) {
+    public NodeBatchSender(HomeLog log, Timer timer) {
         this.log = log;
         retry = Retry.with((failure, last) -> isInternal(failure) ? RETRY_AFTER_INTERNAL_NANOS : RETRY_NANOS, timer)
                 .within(PATIENCE);

@@ -1,4 +1,4 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The messages of one session that are not stored yet: their memory, and those who wait for them. Any thread. */
-final class SessionWrites {
+public final class SessionWrites {
     private static final Logger LOG = LoggerFactory.getLogger(SessionWrites.class);
 
     /** A session pauses above it, until half of it is stored. */
@@ -25,8 +25,7 @@ final class SessionWrites {
 
     private static final int HEADER_BYTES = 64;
 
-    private final HomeWriter writer;
-    private final RouterMetrics metrics;
+    private final NodeProducer producer;
     private final boolean canWait;
     /** Guarded by this object, like all that follows. */
     private Round round = new Round();
@@ -44,11 +43,10 @@ final class SessionWrites {
         CompletableFuture<Void> ended;
     }
 
-    /** @param canWait see {@link HomeWriter#reserve} */
-    SessionWrites(HomeWriter writer, RouterMetrics metrics, boolean canWait) {
+    /** @param canWait see {@link NodeProducer#reserve} */
+    public SessionWrites(NodeProducer producer, boolean canWait) {
         this.canWait = canWait;
-        this.metrics = metrics;
-        this.writer = writer;
+        this.producer = producer;
     }
 
     /**
@@ -56,28 +54,28 @@ final class SessionWrites {
      *
      * @throws Refusal if the node stops, or has no memory left
      */
-    void add(
+    public void add(
             TopicRow home,
             @Nullable Subject subject,
             LogRecord record,
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult) {
         int size = size(record);
-        writer.reserve(size, canWait);
+        producer.reserve(size, canWait);
         Round mine;
         synchronized (this) {
             mine = round;
             mine.open++;
             bytes += size;
         }
-        writer.add(home, new PendingRecord(subject, record, scheduled, result -> {
-            (result.hasError() ? metrics.notStored : metrics.stored).inc();
+        producer.add(home, new PendingRecord(subject, record, scheduled, result -> {
+            (result.hasError() ? producer.notStored : producer.stored).inc();
             try {
                 onResult.accept(result);
             } catch (RuntimeException e) { // the messages of other sessions are in the same batch
                 LOG.error("unexpected failure after a message to {} had its result", home.getName(), e);
             }
-            writer.release(size);
+            producer.release(size);
             ended(mine, size);
         }));
     }
@@ -87,20 +85,20 @@ final class SessionWrites {
      *
      * @throws Refusal if the node stops, or has no memory left
      */
-    CompletableFuture<Void> hold(LogRecord record, Supplier<CompletableFuture<Void>> way) {
+    public CompletableFuture<Void> hold(LogRecord record, Supplier<CompletableFuture<Void>> way) {
         int size = size(record);
-        writer.reserve(size, canWait);
+        producer.reserve(size, canWait);
         synchronized (this) {
             bytes += size;
         }
         return CompletableFuture.completedFuture(way).thenCompose(Supplier::get).whenComplete((ok, failure) -> {
-            writer.release(size);
+            producer.release(size);
             ended(null, size);
         });
     }
 
     /** Makes {@link #stored} wait for further work on a message. */
-    void await(CompletableFuture<?> work) {
+    public void await(CompletableFuture<?> work) {
         if (work.isDone()) {
             return;
         }
@@ -138,8 +136,8 @@ final class SessionWrites {
     }
 
     /** Null if the session may go on. On a crowded node a session waits for all its messages, but never for those of others. */
-    synchronized @Nullable CompletableFuture<Void> room() {
-        boolean isCrowded = writer.isCrowded();
+    public synchronized @Nullable CompletableFuture<Void> room() {
+        boolean isCrowded = producer.isCrowded();
         if (room == null && bytes > (isCrowded ? 0 : BYTES_MAX)) {
             room = new CompletableFuture<>();
             roomAtBytes = isCrowded ? 0 : BYTES_MAX / 2;
@@ -148,7 +146,7 @@ final class SessionWrites {
     }
 
     /** Completes when all messages so far have their results. */
-    synchronized CompletableFuture<Void> stored() {
+    public synchronized CompletableFuture<Void> stored() {
         if (round.open > 0) {
             CompletableFuture<Void> ended = new CompletableFuture<>();
             round.ended = ended;

@@ -1,6 +1,7 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
@@ -193,7 +194,7 @@ final class TopicWriter {
                                 .build());
             } else if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL
                     && mayBeOfOneRecord(error)
-                    && !FallbackTopic.NAME.equals(row.getName())) {
+                    && !SubjectHomes.FALLBACK.equals(row.getName())) {
                 // Otherwise each of them would need a call of its own to be refused.
                 // The fallback topic can be full for single subjects.
                 List<PendingRecord> passedOver =

@@ -1,4 +1,4 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.record.LogRecord;

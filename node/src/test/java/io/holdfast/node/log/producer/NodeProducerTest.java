@@ -1,7 +1,8 @@
-package io.holdfast.node.subject.router;
+package io.holdfast.node.log.producer;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -11,13 +12,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class HomeWriterTest {
+class NodeProducerTest {
     @Test
     void shouldRefuseOnlySendersThatCanWaitWhileOtherSharesHaveTheMemory() {
         MemoryBudget budget = new MemoryBudget(512 << 20, 0, Runnable::run);
         NodeConfig config = ConfigSource.load(null, Map.of(), List.of());
-        HomeWriter writer = new HomeWriter(
-                new TopicWriter.Resources(null, null, config.limits(), null, null), budget.share(MemoryUse.WRITES));
+        NodeProducer writer = new NodeProducer(
+                new TopicWriter.Resources(null, null, config.limits(), null, null),
+                budget.share(MemoryUse.WRITES),
+                new MetricRegistry());
         budget.share(MemoryUse.RESPONSES).take(512 << 20);
         writer.reserve(17 << 20, true);
 
