@@ -1,14 +1,12 @@
 package io.holdfast.node.peer;
 
-import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.Context;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.holdfast.consensus.Timer;
@@ -47,7 +45,7 @@ public final class BundledCalls {
             BundledCall.Builder message,
             int bytes,
             long deadlineNanos,
-            MethodDescriptor.Marshaller<R> responses,
+            Marshaller<R> responses,
             CompletableFuture<R> result) {
         void answered(BundledAnswer answer) {
             try {
@@ -55,7 +53,7 @@ public final class BundledCalls {
                     result.completeExceptionally(
                             StatusProto.toStatusRuntimeException(com.google.rpc.Status.parseFrom(answer.getFailure())));
                 } else {
-                    result.complete(Bundles.parse(responses, answer.getResponse()));
+                    result.complete(parse(responses, answer.getResponse()));
                 }
             } catch (InvalidProtocolBufferException e) {
                 result.completeExceptionally(Status.INTERNAL.withCause(e).asRuntimeException());
@@ -70,7 +68,14 @@ public final class BundledCalls {
 
     /** Whether the request is small enough. If the other node refused a message for its size, all calls of the stream would fail. */
     public static boolean takes(MessageLite request) {
-        return request.getSerializedSize() <= Bundles.BYTES_MAX;
+        return request.getSerializedSize() <= PeerStream.BATCH_BYTES_MAX;
+    }
+
+    /** Decodes the request or the response of a call. */
+    @SuppressWarnings("unchecked") // the parser is that of the prototype
+    public static <M> M parse(Marshaller<M> marshaller, ByteString bytes) throws InvalidProtocolBufferException {
+        M prototype = Objects.requireNonNull(((PrototypeMarshaller<M>) marshaller).getMessagePrototype());
+        return (M) ((MessageLite) prototype).getParserForType().parseFrom(bytes);
     }
 
     /**
@@ -96,62 +101,51 @@ public final class BundledCalls {
         boolean isNew;
         synchronized (this) {
             isNew = current == null;
-            stream = current == null ? new Stream() : current;
+            stream = current == null ? new Stream(new GrpcTransport<>(task -> timer.schedule(task, 0))) : current;
             stream.sweepBy(call.deadlineNanos); // first, because it throws while the node stops
             stream.open.put(id, call);
             current = stream;
         }
         if (isNew) {
-            Context.ROOT.run(stream::start); // the stream outlives the request that opens it
+            stream.transport.dial(
+                    channel,
+                    BundleServiceGrpc.getBundleMethod(),
+                    new GrpcTransport.Handlers<>(stream::received, stream::closed, stream::flushSoon));
         }
-        stream.unsent.add(call);
+        stream.sendAfterWork(call);
         return call.result;
     }
 
-    private final class Stream extends ClientCall.Listener<BundleResponse> implements Bundles.Sink<Call<?>> {
+    private final class Stream extends PeerStream<Call<?>> {
         final Map<Long, Call<?>> open = new HashMap<>();
-        final Bundles<Call<?>> unsent = new Bundles<>(this, task -> timer.schedule(task, 0));
-        private volatile @Nullable ClientCall<BundleRequest, BundleResponse> started;
+        final GrpcTransport<BundleRequest> transport;
         private @Nullable Long sweepNanos;
 
-        void start() {
-            ClientCall<BundleRequest, BundleResponse> call = channel.newCall(
-                    BundleServiceGrpc.getBundleMethod(),
-                    CallOptions.DEFAULT.withExecutor(MoreExecutors.directExecutor()));
-            call.start(this, new Metadata());
-            call.request(Integer.MAX_VALUE);
-            started = call;
+        Stream(GrpcTransport<BundleRequest> transport) {
+            super(transport, transport, BATCH_BYTES_MAX, Call::bytes);
+            this.transport = transport;
         }
 
         @Override
-        public int bytesOf(Call<?> call) {
-            return call.bytes;
+        protected boolean hasRoom() {
+            return transport.isReady();
         }
 
         @Override
-        public boolean isReady() {
-            ClientCall<?, ?> call = started;
-            return call != null && call.isReady();
-        }
-
-        @Override
-        public void onReady() {
-            unsent.resume();
-        }
-
-        @Override
-        public void send(List<Call<?>> calls) {
+        protected void write(List<Call<?>> calls, long bytes) {
+            if (calls.isEmpty()) {
+                return;
+            }
             BundleRequest.Builder bundle = BundleRequest.newBuilder();
             long now = timer.nanoTime();
             for (Call<?> call : calls) {
                 bundle.addCalls(call.message.setTimeoutNs(call.deadlineNanos - now));
                 call.message.clear(); // the call may wait long for its answer
             }
-            Objects.requireNonNull(started).sendMessage(bundle.build());
+            transport.send(bundle.build());
         }
 
-        @Override
-        public void onMessage(BundleResponse bundle) {
+        void received(BundleResponse bundle) {
             WakeUps.together(() -> {
                 for (BundledAnswer answer : bundle.getAnswersList()) {
                     Call<?> call;
@@ -165,15 +159,14 @@ public final class BundledCalls {
             });
         }
 
-        @Override
-        public void onClose(Status status, Metadata trailers) {
+        void closed(Throwable cause) {
             List<Call<?>> lost;
             synchronized (BundledCalls.this) {
                 current = null;
                 lost = List.copyOf(open.values());
                 open.clear();
             }
-            fail(lost, (status.isOk() ? Status.UNAVAILABLE : status).asRuntimeException(trailers));
+            fail(lost, cause);
         }
 
         void sweepBy(long nanos) {
@@ -202,9 +195,9 @@ public final class BundledCalls {
             }
         }
 
-        private void fail(List<Call<?>> calls, RuntimeException failure) {
+        private void fail(List<Call<?>> calls, Throwable failure) {
             calls.forEach(call -> call.result.completeExceptionally(failure));
-            unsent.removeIf(call -> call.result.isDone());
+            removeUnsent(call -> call.result.isDone());
         }
     }
 }

@@ -6,9 +6,10 @@ import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.internal.v1.BundleRequest;
@@ -16,7 +17,10 @@ import io.holdfast.internal.v1.BundleResponse;
 import io.holdfast.internal.v1.BundleServiceGrpc;
 import io.holdfast.internal.v1.BundledAnswer;
 import io.holdfast.internal.v1.BundledCall;
-import io.holdfast.node.peer.Bundles;
+import io.holdfast.node.peer.BundledCalls;
+import io.holdfast.node.peer.GrpcTransport;
+import io.holdfast.node.peer.GrpcTransport.Handlers;
+import io.holdfast.node.peer.PeerStream;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Errors;
@@ -44,7 +48,7 @@ final class BundleService implements BindableService {
 
     private record Method<Q, R>(ApiService.Unary<Q, R> unary, Function<Message, @Nullable String> check) {
         CompletableFuture<R> run(RequestContext context, BundledCall call) throws InvalidProtocolBufferException {
-            Q request = Bundles.parse(unary.method().getRequestMarshaller(), call.getRequest());
+            Q request = BundledCalls.parse(unary.method().getRequestMarshaller(), call.getRequest());
             String wrong = check.apply((Message) request);
             if (wrong != null) {
                 throw Refusal.invalid(wrong);
@@ -65,14 +69,14 @@ final class BundleService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(BundleServiceGrpc.getServiceDescriptor())
-                .addMethod(BundleServiceGrpc.getBundleMethod(), (call, headers) -> {
-                    Stream stream = new Stream(call);
-                    call.sendHeaders(new Metadata());
-                    call.request(Integer.MAX_VALUE);
-                    streams.add(stream);
-                    return stream;
-                })
+                .addMethod(BundleServiceGrpc.getBundleMethod(), this::accept)
                 .build();
+    }
+
+    private ServerCall.Listener<BundleRequest> accept(
+            ServerCall<BundleRequest, BundleResponse> call, Metadata headers) {
+        Stream stream = new Stream(new GrpcTransport<>(executor), GrpcCalls.addressOf(call));
+        return ServerCalls.asyncBidiStreamingCall(stream::start).startCall(call, headers);
     }
 
     /** Ends each stream as soon as its calls are answered. Otherwise the port would wait for it. */
@@ -80,26 +84,31 @@ final class BundleService implements BindableService {
         streams.forEach(Stream::drain);
     }
 
-    private final class Stream extends ServerCall.Listener<BundleRequest> implements Bundles.Sink<BundledAnswer> {
-        private final ServerCall<BundleRequest, BundleResponse> stream;
+    private final class Stream extends PeerStream<BundledAnswer> {
+        private final GrpcTransport<BundleResponse> transport;
         private final String from;
-        private final Bundles<BundledAnswer> answers = new Bundles<>(this, executor);
         private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
-        // Guarded by this object, as are the calls of gRPC.
+        // Guarded by this object.
         private int unanswered;
         private boolean isDraining;
-        private boolean hasEnded;
 
-        Stream(ServerCall<BundleRequest, BundleResponse> stream) {
-            this.stream = stream;
-            from = GrpcCalls.addressOf(stream);
+        Stream(GrpcTransport<BundleResponse> transport, String from) {
+            super(transport, transport, BATCH_BYTES_MAX, BundledAnswer::getSerializedSize);
+            this.transport = transport;
+            this.from = from;
         }
 
-        @Override
-        public void onMessage(BundleRequest bundle) {
+        StreamObserver<BundleRequest> start(StreamObserver<BundleResponse> responses) {
+            StreamObserver<BundleRequest> requests =
+                    transport.accept(responses, new Handlers<>(this::received, this::cancel, this::flushSoon));
+            streams.add(this);
+            return requests;
+        }
+
+        void received(BundleRequest bundle) {
             synchronized (this) {
-                if (hasEnded) {
+                if (hasEnded()) {
                     return;
                 }
                 unanswered += bundle.getCallsCount();
@@ -121,7 +130,7 @@ final class BundleService implements BindableService {
                     answer.setFailure(Objects.requireNonNull(StatusProto.fromThrowable(status))
                             .toByteString());
                 }
-                answers.add(answer.build());
+                sendAfterWork(answer.build());
             });
         }
 
@@ -141,33 +150,17 @@ final class BundleService implements BindableService {
         }
 
         @Override
-        public int bytesOf(BundledAnswer answer) {
-            return answer.getSerializedSize();
+        protected boolean hasRoom() {
+            return transport.isReady();
         }
 
         @Override
-        public boolean isReady() {
-            return stream.isReady();
-        }
-
-        @Override
-        public void onReady() {
-            answers.resume();
-        }
-
-        @Override
-        public synchronized void send(List<BundledAnswer> some) {
-            if (!hasEnded) {
-                stream.sendMessage(
-                        BundleResponse.newBuilder().addAllAnswers(some).build());
+        protected synchronized void write(List<BundledAnswer> some, long bytes) {
+            if (!some.isEmpty()) {
+                transport.send(BundleResponse.newBuilder().addAllAnswers(some).build());
                 unanswered -= some.size();
                 endIfDrained();
             }
-        }
-
-        @Override
-        public void onHalfClose() {
-            drain();
         }
 
         synchronized void drain() {
@@ -176,20 +169,19 @@ final class BundleService implements BindableService {
         }
 
         private void endIfDrained() {
-            if (isDraining && unanswered == 0 && !hasEnded) {
-                hasEnded = true;
-                streams.remove(this);
-                stream.close(Status.OK, new Metadata());
+            if (isDraining && unanswered == 0) {
+                end();
             }
         }
 
-        @Override
-        public void onCancel() {
-            synchronized (this) {
-                hasEnded = true;
-            }
-            streams.remove(this);
+        private void cancel(Throwable cause) {
+            end();
             cancelled.complete(null);
+        }
+
+        @Override
+        protected void ended() {
+            streams.remove(this);
         }
     }
 }

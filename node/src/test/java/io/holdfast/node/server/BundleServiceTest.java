@@ -11,8 +11,8 @@ import io.holdfast.internal.v1.NodeServiceGrpc;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.peer.BundledCalls;
-import io.holdfast.node.peer.Bundles;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.peer.PeerStream;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Principal;
@@ -151,7 +151,7 @@ class BundleServiceTest {
     void shouldCarryMoreThanAMessageHoldsAndMoreCallsThanAConnectionHasStreams() throws Exception {
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (int i = 0; i < 1_500; i++) {
-            all.add(call(i < 40 ? "t".repeat(Bundles.BYTES_MAX - 100) : "t", LONG));
+            all.add(call(i < 40 ? "t".repeat(PeerStream.BATCH_BYTES_MAX - 100) : "t", LONG));
         }
 
         List<Arrived> open = new ArrayList<>();

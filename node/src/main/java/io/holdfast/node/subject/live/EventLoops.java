@@ -10,17 +10,12 @@ import org.jspecify.annotations.Nullable;
 public final class EventLoops {
     private EventLoops() {}
 
-    /** Null if this thread is no event loop. */
-    static @Nullable EventExecutor current() {
-        return ThreadExecutorMap.currentExecutor();
-    }
-
     /**
      * Runs {@code handOver}, which gives a task to the target. If this thread is another event loop, it first handles the rest of what it
      * has read. Otherwise the target would wake for the first message, and send many small packets.
      */
     public static void afterReads(@Nullable Executor target, Runnable handOver) {
-        EventExecutor own = current();
+        EventExecutor own = ThreadExecutorMap.currentExecutor();
         if (own == null || own == target) {
             handOver.run();
             return;

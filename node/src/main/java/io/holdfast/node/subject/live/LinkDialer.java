@@ -1,15 +1,12 @@
 package io.holdfast.node.subject.live;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Context;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.holdfast.internal.v1.LinkBatch;
 import io.holdfast.internal.v1.LinkRequest;
 import io.holdfast.internal.v1.LinkResponse;
 import io.holdfast.internal.v1.LiveServiceGrpc;
+import io.holdfast.node.peer.GrpcTransport.Handlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -81,26 +78,21 @@ final class LinkDialer {
     /** Null if the node has stopped. */
     private @Nullable Future<?> after(long delayMs, Runnable task) {
         try {
-            return timer.schedule(() -> executor.execute(Context.ROOT.wrap(task)), delayMs, TimeUnit.MILLISECONDS);
+            return timer.schedule(() -> executor.execute(task), delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             return null;
         }
     }
 
     private void dial() {
-        Attempt next = new Attempt(channels.get());
-        boolean isNeeded;
+        Attempt next = new Attempt();
         synchronized (this) {
-            isNeeded = !isClosed && attempt == null;
-            if (isNeeded) {
-                attempt = next;
+            if (isClosed || attempt != null) {
+                return;
             }
+            attempt = next;
         }
-        if (isNeeded) {
-            next.start();
-        } else {
-            next.close();
-        }
+        next.start();
     }
 
     private synchronized void dialAgain(boolean wasLinked, Status status) {
@@ -126,39 +118,20 @@ final class LinkDialer {
         }
     }
 
-    private final class Attempt extends GrpcWire {
-        private final ManagedChannel channel;
-        private final ClientCall<LinkRequest, LinkResponse> call;
-
-        Attempt(ManagedChannel channel) {
+    private final class Attempt extends LinkTransport<LinkRequest> {
+        Attempt() {
             super(executor, messageBytesMax);
-            this.channel = channel;
-            call = channel.newCall(LiveServiceGrpc.getLinkMethod(), CallOptions.DEFAULT);
         }
 
-        /** With the lock of the wire, so that the link's first batch waits for these calls. */
-        synchronized void start() {
-            call.start(
-                    new ClientCall.Listener<>() {
-                        @Override
-                        public void onMessage(LinkResponse response) {
-                            if (!isAttached()) {
-                                attach(peer);
-                            }
-                            received(response.getBatch());
-                        }
-
-                        @Override
-                        public void onClose(Status status, Metadata trailers) {
-                            execute(() -> closed(status)); // gRPC may call this inside a method of the call
-                        }
-                    },
-                    new Metadata());
-            call.sendMessage(LinkRequest.newBuilder()
+        void start() {
+            transport.dialOnDemand(
+                    channels,
+                    LiveServiceGrpc.getLinkMethod(),
+                    new Handlers<>(this::onNext, cause -> execute(() -> closed(cause))));
+            transport.send(LinkRequest.newBuilder()
                     .setFromNode(self)
                     .setToNode(peer.node)
                     .build());
-            call.request(Integer.MAX_VALUE);
             after(ANSWER_MS, () -> {
                 if (!isAttached()) {
                     close();
@@ -166,21 +139,22 @@ final class LinkDialer {
             });
         }
 
-        private void closed(Status status) {
+        private void onNext(LinkResponse response) {
+            if (!isAttached()) {
+                attach(peer);
+            }
+            received(response.getBatch());
+        }
+
+        private void closed(Throwable cause) {
             ended();
-            close();
             peer.unreachable();
-            dialAgain(isAttached(), status);
+            dialAgain(isAttached(), Status.fromThrowable(cause));
         }
 
         @Override
-        void write(LinkBatch batch) {
-            call.sendMessage(LinkRequest.newBuilder().setBatch(batch).build());
-        }
-
-        @Override
-        void abort() {
-            channel.shutdownNow();
+        public void send(LinkBatch batch) {
+            transport.send(LinkRequest.newBuilder().setBatch(batch).build());
         }
     }
 }

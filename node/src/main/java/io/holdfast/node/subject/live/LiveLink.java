@@ -4,14 +4,16 @@ import com.codahale.metrics.Counter;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.InterestChange;
 import io.holdfast.internal.v1.LinkBatch;
+import io.holdfast.node.peer.PeerStream;
+import io.holdfast.node.peer.PeerTransport;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,45 +21,40 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending side of one stream to another node. Any thread; publishers take no lock. The wire's executor sends all that has collected.
+ * The sending side of one stream to another node. Any thread; publishers take no lock.
  *
  * <p>Messages count against a buffer until the other node has acknowledged them. Interest needs no room there, and is never behind a
  * message that was published after it. So a reply finds the subscription of its request.
  */
-final class LiveLink {
+final class LiveLink extends PeerStream<ForwardedMessage> {
     static final long BUFFER_BYTES = 32 << 20;
 
-    /** The wire gets no more than this ahead of the acknowledgements, so that interest and heartbeats do not wait long. */
+    /** The transport gets no more than this ahead of the acknowledgements, so that interest and heartbeats do not wait long. */
     private static final long WINDOW_BYTES = 4 << 20;
     /** From here to the window, the pause of publishers grows. */
     private static final long BEHIND_BYTES = 2 << 20;
 
-    private static final long BATCH_BYTES = 64 << 10;
     private static final int BATCH_CHANGES = 500;
     private static final long ACKNOWLEDGE_BYTES = 64 << 10;
 
     /** Of the changes that the other node has not confirmed. The whole set with which a link begins does not count. */
     private static final long CHANGES_BYTES_MAX = 32 << 20;
-    /** About the heap that a batch takes in the wire, besides its content. */
+    /** About the heap that a batch takes in the transport, besides its content. */
     private static final int BATCH_OVERHEAD_BYTES = 128;
 
-    private final Wire wire;
+    private final PeerTransport<LinkBatch> transport;
     private final long messageBytesMax;
     private final MemoryShare memory;
     private final Counter dropped;
     private final LongSupplier nanos;
     private final InterestAnnouncements.Reader interests;
-    private final Runnable flush = this::flush;
 
-    private final Queue<ForwardedMessage> queue = new ConcurrentLinkedQueue<>();
     private final Queue<SentChanges> unconfirmed = new ConcurrentLinkedQueue<>();
     private final Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
     private final AtomicLong bufferedBytes = new AtomicLong();
-    private final AtomicBoolean isScheduled = new AtomicBoolean();
     /** A batch must be sent even if it has neither changes nor messages. */
     private final AtomicBoolean isBatchDue = new AtomicBoolean();
 
-    private volatile boolean isClosed;
     private volatile long progressNanos;
     private volatile long acknowledgedMessages;
     /** The subscribers of the other node that are far behind. */
@@ -69,13 +66,12 @@ final class LiveLink {
     private long unacknowledgedBytes;
     private final AtomicReference<@Nullable Behind> behind = new AtomicReference<>();
 
-    // Guarded by this object.
+    // Only for writes.
     private final Queue<Sent> inFlight = new ArrayDeque<>();
     private long inFlightBytes;
     private long countedBytes;
     private long sentMessages;
     private boolean hasSentAllInterests;
-    private boolean hasEnded;
 
     private record Sent(long messagesUntil, int messages, long bytes) {}
 
@@ -87,24 +83,27 @@ final class LiveLink {
 
     /** It sends nothing before {@link #heartbeat}. */
     LiveLink(
-            Wire wire,
+            PeerTransport<LinkBatch> transport,
+            Executor executor,
             long messageBytesMax,
             InterestAnnouncements announcements,
             MemoryShare memory,
             Counter dropped,
             LongSupplier nanos) {
-        this.wire = wire;
+        super(transport, executor, SMALL_BATCH_BYTES, ForwardedMessage::bytes);
+        this.transport = transport;
         this.messageBytesMax = messageBytesMax;
         this.memory = memory;
         this.dropped = dropped;
         this.nanos = nanos;
         progressNanos = nanos.getAsLong();
         pauses = new RemotePauses(nanos);
-        interests = announcements.newReader(this::schedule);
+        interests = announcements.newReader(this::flushSoon);
     }
 
     /** Drops and counts the message if the buffer is full. */
-    void send(ForwardedMessage forward) {
+    @Override
+    public void send(ForwardedMessage forward) {
         long bytes = forward.bytes();
         long before = bufferedBytes.getAndAdd(bytes);
         boolean isTooLarge = bytes > messageBytesMax && forward.messageBytes() > messageBytesMax;
@@ -116,15 +115,14 @@ final class LiveLink {
         if (before == 0) {
             progressNanos = nanos.getAsLong();
         }
-        queue.add(forward);
-        schedule();
+        super.send(forward);
     }
 
     /** Completes when the other node has delivered the messages so far, or the link has closed. */
     CompletableFuture<Void> delivered() {
         Receipt receipt;
         synchronized (this) {
-            long until = sentMessages + queue.size();
+            long until = itemCount();
             if (until <= acknowledgedMessages) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -138,7 +136,7 @@ final class LiveLink {
 
     private void completeReceipts() {
         for (Receipt first = receipts.peek();
-                first != null && (isClosed || first.messagesUntil <= acknowledgedMessages);
+                first != null && (hasEnded() || first.messagesUntil <= acknowledgedMessages);
                 first = receipts.peek()) {
             receipts.remove(first);
             first.arrived.complete(null);
@@ -162,12 +160,12 @@ final class LiveLink {
         if (messages > acknowledgedMessages) {
             acknowledgedMessages = messages;
             progressNanos = nanos.getAsLong();
-            schedule();
+            flushSoon();
             completeReceipts();
         }
     }
 
-    /** Whether the wire holds too much for a node that has confirmed the changes up to this number. With the peer's lock. */
+    /** Whether the transport holds too much for a node that has confirmed the changes up to this number. With the peer's lock. */
     boolean hasTooManyChanges(long confirmed) {
         while (!unconfirmed.isEmpty() && unconfirmed.element().until <= confirmed) {
             unconfirmed.remove();
@@ -199,40 +197,29 @@ final class LiveLink {
         heartbeat();
     }
 
-    void heartbeat() {
+    @Override
+    public void heartbeat() {
         isBatchDue.set(true);
-        schedule();
+        flushSoon();
     }
 
     /** Messages without an acknowledgement count as dropped. */
     void close() {
-        isClosed = true;
+        end();
         interests.close();
-        schedule();
         completeReceipts();
     }
 
-    private void schedule() {
-        if (!isScheduled.get() && isScheduled.compareAndSet(false, true)) {
-            wire.execute(flush);
-        }
+    @Override
+    protected boolean hasRoom() {
+        return inFlightBytes < WINDOW_BYTES;
     }
 
-    private synchronized void flush() {
-        isScheduled.set(false);
+    private void releaseAcknowledged() {
         while (!inFlight.isEmpty() && inFlight.element().messagesUntil <= acknowledgedMessages) {
             long bytes = inFlight.remove().bytes;
             inFlightBytes -= bytes;
             bufferedBytes.addAndGet(-bytes);
-        }
-        countMemory(isClosed ? 0 : bufferedBytes.get());
-        if (isClosed) {
-            end();
-            return;
-        }
-        sendBatch();
-        if (inFlightBytes < WINDOW_BYTES && !queue.isEmpty()) {
-            schedule(); // instead of a loop, so that the thread also reads
         }
     }
 
@@ -246,14 +233,10 @@ final class LiveLink {
         countedBytes = bytes;
     }
 
-    private void sendBatch() {
-        List<ForwardedMessage> forwards = new ArrayList<>();
-        long bytes = 0;
-        while (bytes < BATCH_BYTES && inFlightBytes < WINDOW_BYTES && !queue.isEmpty()) {
-            ForwardedMessage forward = queue.remove();
-            forwards.add(forward);
-            bytes += forward.bytes();
-        }
+    @Override
+    protected void write(List<ForwardedMessage> forwards, long bytes) {
+        releaseAcknowledged();
+        countMemory(bufferedBytes.get());
         InterestAnnouncements.Changes changes =
                 interests.take(); // after the messages, so that it has all changes before them
         if (!isBatchDue.getAndSet(false) && changes == null && forwards.isEmpty()) {
@@ -277,7 +260,7 @@ final class LiveLink {
         if (subscriber != null) {
             batch.setBehindFilter(subscriber.filter.toString()).setPauseMs(subscriber.pauseMs);
         }
-        wire.send(batch.build());
+        transport.send(batch.build());
     }
 
     private void count(InterestAnnouncements.Changes changes) {
@@ -295,22 +278,22 @@ final class LiveLink {
     private List<InterestChange> sendAllButLast(List<InterestChange> changes) {
         int from = 0;
         for (; changes.size() - from > BATCH_CHANGES; from += BATCH_CHANGES) {
-            wire.send(LinkBatch.newBuilder()
+            transport.send(LinkBatch.newBuilder()
                     .addAllChanges(changes.subList(from, from + BATCH_CHANGES))
                     .build());
         }
         return changes.subList(from, changes.size());
     }
 
-    private void end() {
-        while (queue.poll() != null) {
-            dropped.inc();
-        }
+    @Override
+    protected void discarded(ForwardedMessage forward) {
+        dropped.inc();
+    }
+
+    @Override
+    protected void ended() {
+        releaseAcknowledged();
+        countMemory(0);
         inFlight.forEach(sent -> dropped.inc(sent.messages));
-        inFlight.clear();
-        if (!hasEnded) {
-            hasEnded = true;
-            wire.close();
-        }
     }
 }

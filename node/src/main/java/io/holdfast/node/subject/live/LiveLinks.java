@@ -1,7 +1,6 @@
 package io.holdfast.node.subject.live;
 
 import io.grpc.ManagedChannel;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.internal.v1.InviteRequest;
 import io.holdfast.internal.v1.InviteResponse;
@@ -152,8 +151,7 @@ public final class LiveLinks implements AutoCloseable {
     private final class Service extends LiveServiceGrpc.LiveServiceImplBase {
         @Override
         public StreamObserver<LinkRequest> link(StreamObserver<LinkResponse> responses) {
-            return new LinkAcceptor(
-                    (ServerCallStreamObserver<LinkResponse>) responses, this::caller, node.executor(), messageBytesMax);
+            return new LinkAcceptor(this::caller, node.executor(), messageBytesMax).accept(responses);
         }
 
         private @Nullable LivePeer caller(LinkRequest first) {

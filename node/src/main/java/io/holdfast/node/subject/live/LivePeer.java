@@ -2,10 +2,12 @@ package io.holdfast.node.subject.live;
 
 import io.holdfast.internal.v1.InterestChange;
 import io.holdfast.internal.v1.LinkBatch;
+import io.holdfast.node.peer.PeerTransport;
 import io.holdfast.subject.SubjectFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,11 +42,12 @@ final class LivePeer {
     /** The node is new to this one, and no attempt to link has failed yet. */
     private volatile boolean isExpected = true;
 
-    private volatile int silentTicks;
-
     // Guarded by this object.
     private final Map<Interest, PeerInterest> interests = new HashMap<>();
     private int linkNumber;
+    /** Continues the count of the last link. */
+    private int silentTicks;
+
     private boolean isRemoved;
 
     LivePeer(int node, LivePeers peers, LiveDispatcher dispatcher) {
@@ -64,7 +67,7 @@ final class LivePeer {
 
     boolean keepsUp() {
         LiveLink current = link;
-        return current != null && silentTicks < SUSPECT_TICKS && !current.isBehind();
+        return current != null && current.silentTicks() < SUSPECT_TICKS && !current.isBehind();
     }
 
     /** Whether the node is reachable and has not confirmed this change. */
@@ -73,8 +76,8 @@ final class LivePeer {
     }
 
     /** A stream has begun. It replaces the one before. */
-    synchronized LiveLink linked(Wire wire, long messageBytesMax) {
-        LiveLink fresh = peers.newLink(wire, messageBytesMax);
+    synchronized LiveLink linked(PeerTransport<LinkBatch> transport, Executor executor, long messageBytesMax) {
+        LiveLink fresh = peers.newLink(transport, executor, messageBytesMax);
         if (isRemoved) {
             fresh.close();
             return fresh;
@@ -85,7 +88,6 @@ final class LivePeer {
         }
         hasAllInterests = false;
         confirmedChanges = 0;
-        silentTicks = 0;
         linkNumber++;
         link = fresh;
         isExpected = false;
@@ -97,6 +99,7 @@ final class LivePeer {
     synchronized void unlinked(LiveLink ended) {
         if (link == ended) {
             link = null;
+            silentTicks = ended.silentTicks();
             ended.close();
             peers.changed();
         }
@@ -113,7 +116,7 @@ final class LivePeer {
         if (link != from) {
             return;
         }
-        silentTicks = 0;
+        from.heard();
         batch.getChangesList().forEach(this::apply);
         if (batch.getChangesUntil() != 0) {
             if (!hasAllInterests) {
@@ -167,20 +170,27 @@ final class LivePeer {
         }
     }
 
-    /** Called once a second. Counting calls instead of time keeps a pause of this node from ending its links. */
+    /** Called once a second. */
     synchronized void tick() {
-        silentTicks = Math.min(silentTicks + 1, FORGET_TICKS);
         LiveLink current = link;
-        if (current != null && current.hasTooManyChanges(confirmedChanges)) {
+        if (current == null) {
+            tickWithoutLink();
+            return;
+        }
+        current.tick(SILENT_TICKS_MAX - 1);
+        current.pauses.expire();
+        if (current.hasTooManyChanges(confirmedChanges)) {
             LOG.warn(
                     "the link for live messages to node {} restarts: that node is far behind with subscriptions", node);
             unlinked(current);
-        } else if (current != null && silentTicks < SILENT_TICKS_MAX) {
-            current.heartbeat();
-            current.pauses.expire();
-        } else if (current != null) {
+        } else if (current.hasEnded()) {
             unlinked(current);
-        } else if (isExpected && silentTicks >= SILENT_TICKS_MAX) {
+        }
+    }
+
+    private void tickWithoutLink() {
+        silentTicks = Math.min(silentTicks + 1, FORGET_TICKS);
+        if (isExpected && silentTicks >= SILENT_TICKS_MAX) {
             unreachable();
         } else if (silentTicks == FORGET_TICKS) {
             forget(interest -> true);

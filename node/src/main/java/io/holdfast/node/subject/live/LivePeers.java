@@ -2,6 +2,8 @@ package io.holdfast.node.subject.live;
 
 import com.codahale.metrics.Counter;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.internal.v1.LinkBatch;
+import io.holdfast.node.peer.PeerTransport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -46,8 +49,8 @@ final class LivePeers {
         all.remove(peer);
     }
 
-    LiveLink newLink(Wire wire, long messageBytesMax) {
-        return new LiveLink(wire, messageBytesMax, announcements, memory, dropped, nanos);
+    LiveLink newLink(PeerTransport<LinkBatch> transport, Executor executor, long messageBytesMax) {
+        return new LiveLink(transport, executor, messageBytesMax, announcements, memory, dropped, nanos);
     }
 
     long linked() {

@@ -6,6 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.holdfast.internal.v1.LinkBatch;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
+import io.holdfast.node.peer.PeerTransport;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class FakeCluster {
     }
 
     /** One node's end of a stream. */
-    final class End implements Wire {
+    final class End implements PeerTransport<LinkBatch> {
         final Queue<LinkBatch> outgoing = new ArrayDeque<>();
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private final LivePeer peer;
@@ -63,12 +64,7 @@ final class FakeCluster {
 
         End(LivePeer peer) {
             this.peer = peer;
-            link = peer.linked(this, 4 << 20);
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            tasks.add(task);
+            link = peer.linked(this, tasks::add, 4 << 20);
         }
 
         @Override

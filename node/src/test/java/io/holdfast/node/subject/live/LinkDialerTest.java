@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.internal.v1.LinkRequest;
 import io.holdfast.internal.v1.LinkResponse;
@@ -56,11 +55,7 @@ class LinkDialerTest {
         @Override
         public StreamObserver<LinkRequest> link(StreamObserver<LinkResponse> responses) {
             return hasService
-                    ? new LinkAcceptor(
-                            (ServerCallStreamObserver<LinkResponse>) responses,
-                            first -> lowerAsPeer,
-                            timer,
-                            MESSAGE_BYTES_MAX)
+                    ? new LinkAcceptor(first -> lowerAsPeer, timer, MESSAGE_BYTES_MAX).accept(responses)
                     : super.link(responses);
         }
     }

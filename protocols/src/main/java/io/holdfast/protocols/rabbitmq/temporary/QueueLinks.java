@@ -1,17 +1,14 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Context;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TemporaryServiceGrpc;
 import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
+import io.holdfast.node.peer.GrpcTransport;
+import io.holdfast.node.peer.GrpcTransport.Handlers;
+import io.holdfast.node.peer.PeerStream;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * link opens when it is needed, on a connection of its own. Any thread.
  */
 final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase implements AutoCloseable {
+    static final int SILENT_TICKS_MAX = 10;
+
     private final IntFunction<ManagedChannel> channels;
     private final LocalTemporaryQueues queues;
     private final QueueRows rows;
@@ -60,11 +59,22 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
     RemoteQueueClient to(int node) {
         RemoteQueueClient link = guests.get(node);
         if (link == null) {
-            link = guests.computeIfAbsent(node, any -> new Dialled(node).link);
+            link = guests.computeIfAbsent(node, this::dial);
         }
         if (isClosed) {
             link.end();
         }
+        return link;
+    }
+
+    private RemoteQueueClient dial(int node) {
+        GrpcTransport<UseRequest> transport = new GrpcTransport<>(executor);
+        RemoteQueueClient link =
+                new RemoteQueueClient(node, transport, rows::index, rows::linksShareMessages, memory, executor);
+        transport.dialOnDemand(
+                () -> channels.apply(node),
+                TemporaryServiceGrpc.getUseMethod(),
+                new Handlers<>(link::received, cause -> link.end()));
         return link;
     }
 
@@ -85,104 +95,29 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
 
     /** Once per second. */
     void tick() {
-        guests.values().removeIf(LinkEnd::hasEnded);
-        hosts.removeIf(LinkEnd::hasEnded);
-        guests.values().forEach(LinkEnd::tick);
-        hosts.forEach(LinkEnd::tick);
+        guests.values().removeIf(PeerStream::hasEnded);
+        hosts.removeIf(PeerStream::hasEnded);
+        guests.values().forEach(link -> link.tick(SILENT_TICKS_MAX));
+        hosts.forEach(link -> link.tick(SILENT_TICKS_MAX));
     }
 
     @Override
     public StreamObserver<UseRequest> use(StreamObserver<UseResponse> responses) {
-        return new Accepted((ServerCallStreamObserver<UseResponse>) responses);
+        GrpcTransport<UseResponse> transport = new GrpcTransport<>(executor);
+        RemoteQueueServer link = new RemoteQueueServer(transport, queues, rows, executor);
+        StreamObserver<UseRequest> requests =
+                transport.accept(responses, new Handlers<>(link::received, cause -> link.end()));
+        hosts.add(link);
+        if (isClosed) {
+            link.end();
+        }
+        return requests;
     }
 
     @Override
     public void close() {
         isClosed = true;
-        guests.values().forEach(LinkEnd::end);
-        hosts.forEach(LinkEnd::end);
-    }
-
-    /** The stream to another node. The first batch opens it, on a thread of the executor. */
-    private final class Dialled extends ClientCall.Listener<UseResponse> implements Wire<UseRequest> {
-        private final int node;
-        private final RemoteQueueClient link;
-        private @Nullable ManagedChannel channel;
-        private @Nullable ClientCall<UseRequest, UseResponse> call;
-
-        Dialled(int node) {
-            this.node = node;
-            link = new RemoteQueueClient(node, this, rows::index, rows::linksShareMessages, memory, executor);
-        }
-
-        @Override
-        public void send(UseRequest request) {
-            if (call == null) {
-                channel = channels.apply(node);
-                call = channel.newCall(TemporaryServiceGrpc.getUseMethod(), CallOptions.DEFAULT);
-                call.start(this, new Metadata());
-                call.request(Integer.MAX_VALUE);
-            }
-            call.sendMessage(request);
-        }
-
-        @Override
-        public void close() {
-            if (channel != null) {
-                channel.shutdownNow();
-            }
-        }
-
-        @Override
-        public void onMessage(UseResponse response) {
-            Context.ROOT.run(() -> link.received(response));
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            link.end();
-        }
-    }
-
-    /** The stream from another node. */
-    private final class Accepted implements StreamObserver<UseRequest>, Wire<UseResponse> {
-        private final ServerCallStreamObserver<UseResponse> responses;
-        private final RemoteQueueServer link;
-
-        Accepted(ServerCallStreamObserver<UseResponse> responses) {
-            this.responses = responses;
-            link = new RemoteQueueServer(this, queues, rows, executor);
-            responses.setOnCancelHandler(link::end); // without a handler, a write after the cancellation throws
-            hosts.add(link);
-            if (isClosed) {
-                link.end();
-            }
-        }
-
-        /** Outside the context of the stream, whose end would cancel the calls that dead letters and deletions make. */
-        @Override
-        public void onNext(UseRequest request) {
-            Context.ROOT.run(() -> link.received(request));
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            link.end();
-        }
-
-        @Override
-        public void onCompleted() {
-            link.end();
-        }
-
-        @Override
-        public void send(UseResponse response) {
-            responses.onNext(response);
-        }
-
-        @Override
-        public void close() {
-            responses.onError(Status.UNAVAILABLE.asRuntimeException());
-        }
+        guests.values().forEach(PeerStream::end);
+        hosts.forEach(PeerStream::end);
     }
 }

@@ -7,6 +7,8 @@ import io.holdfast.internal.v1.TemporaryEvent;
 import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.peer.PeerStream;
+import io.holdfast.node.peer.PeerTransport;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.v1.ErrorReason;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The end of a link on the node that uses the queues of another. It sends calls in their order, and passes on answers and deliveries. When
  * the link ends, open calls fail and consumers end; nothing is repeated. Any thread. It calls nobody while it has its lock.
  */
-final class RemoteQueueClient extends LinkEnd<TemporaryCall> {
+final class RemoteQueueClient extends PeerStream<TemporaryCall> {
     /** Of the calls that have not taken effect yet: publishers pause above the first size, and are refused above the second. */
     static final long BEHIND_BYTES = 4 << 20;
 
@@ -40,7 +42,7 @@ final class RemoteQueueClient extends LinkEnd<TemporaryCall> {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final int node;
-    private final Wire<UseRequest> wire;
+    private final PeerTransport<UseRequest> transport;
     private final LongSupplier metadataIndex;
     private final MemoryShare memory;
     /** Its lock comes before that of this object. */
@@ -64,14 +66,14 @@ final class RemoteQueueClient extends LinkEnd<TemporaryCall> {
 
     RemoteQueueClient(
             int node,
-            Wire<UseRequest> wire,
+            PeerTransport<UseRequest> transport,
             LongSupplier metadataIndex,
             BooleanSupplier mayShare,
             MemoryShare memory,
             Executor executor) {
-        super(executor);
+        super(transport, executor, SMALL_BATCH_BYTES, TemporaryCall::getSerializedSize);
         this.node = node;
-        this.wire = wire;
+        this.transport = transport;
         this.memory = memory;
         this.metadataIndex = metadataIndex;
         sent = new SentMessages(
@@ -246,9 +248,9 @@ final class RemoteQueueClient extends LinkEnd<TemporaryCall> {
     }
 
     @Override
-    void write(List<TemporaryCall> batch) {
-        batch.forEach(call -> writtenBytes += bytesOf(call));
-        wire.send(UseRequest.newBuilder()
+    protected void write(List<TemporaryCall> batch, long bytes) {
+        writtenBytes += bytes + (long) CALL_BYTES * batch.size();
+        transport.send(UseRequest.newBuilder()
                 .addAllCalls(batch)
                 .setMetadataIndex(metadataIndex.getAsLong())
                 .setSentBytes(writtenBytes)
@@ -256,12 +258,7 @@ final class RemoteQueueClient extends LinkEnd<TemporaryCall> {
     }
 
     @Override
-    void abort() {
-        wire.close();
-    }
-
-    @Override
-    void ended() {
+    protected void ended() {
         List<CompletableFuture<TemporaryEvent>> failed;
         List<QueueSubscription.Sink> sinks;
         synchronized (this) {

@@ -9,6 +9,8 @@ import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.peer.PeerStream;
+import io.holdfast.node.peer.PeerTransport;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.rabbitmq.exchange.TopologyLookups;
@@ -28,10 +30,10 @@ import java.util.function.Supplier;
  * The end of a link on the node that has the queues. It makes the calls of a {@link RemoteQueueClient} in their order. When the link ends, it cancels
  * the consumers of the other node, and releases what they hold. Any thread.
  */
-final class RemoteQueueServer extends LinkEnd<TemporaryEvent> {
+final class RemoteQueueServer extends PeerStream<TemporaryEvent> {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    private final Wire<UseResponse> wire;
+    private final PeerTransport<UseResponse> transport;
     private final LocalTemporaryQueues queues;
     private final QueueRows rows;
     private final SentMessages sent;
@@ -47,9 +49,10 @@ final class RemoteQueueServer extends LinkEnd<TemporaryEvent> {
 
     private record Hold(HeldMessage message, Runnable endUse) {}
 
-    RemoteQueueServer(Wire<UseResponse> wire, LocalTemporaryQueues queues, QueueRows rows, Executor executor) {
-        super(executor);
-        this.wire = wire;
+    RemoteQueueServer(
+            PeerTransport<UseResponse> transport, LocalTemporaryQueues queues, QueueRows rows, Executor executor) {
+        super(transport, executor, SMALL_BATCH_BYTES, TemporaryEvent::getSerializedSize);
+        this.transport = transport;
         this.queues = queues;
         this.rows = rows;
         sent = new SentMessages(
@@ -198,21 +201,16 @@ final class RemoteQueueServer extends LinkEnd<TemporaryEvent> {
     }
 
     @Override
-    void write(List<TemporaryEvent> batch) {
-        wire.send(UseResponse.newBuilder()
+    protected void write(List<TemporaryEvent> batch, long bytes) {
+        transport.send(UseResponse.newBuilder()
                 .addAllEvents(batch)
                 .setReceivedBytes(receivedBytes)
                 .build());
     }
 
-    @Override
-    void abort() {
-        wire.close();
-    }
-
     /** Each offer counts as a delivery, since a client can have seen it. */
     @Override
-    void ended() {
+    protected void ended() {
         inTurn(() -> {
             consumers.values().forEach(consumer -> consumer.cancel(Long.MAX_VALUE));
             consumers.clear();

@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
+import io.holdfast.node.peer.PeerTransport;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -31,8 +32,8 @@ final class FakeLink {
         guest.received(response);
     }
 
-    private <M> Wire<M> wire(Consumer<M> other) {
-        return new Wire<>() {
+    private <M> PeerTransport<M> wire(Consumer<M> other) {
+        return new PeerTransport<>() {
             @Override
             public void send(M message) {
                 if (!isCut) {

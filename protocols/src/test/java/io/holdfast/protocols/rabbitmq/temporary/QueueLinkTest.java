@@ -102,7 +102,7 @@ class QueueLinkTest {
     void shouldReturnHeldMessagesAndEndConsumersWhenTheOtherNodeIsSilent() {
         Receiver far = new Receiver(remote);
         add(remote, "a", "b", "c");
-        tick(3 * LinkEnd.SILENT_TICKS_MAX);
+        tick(3 * QueueLinks.SILENT_TICKS_MAX);
         Receiver near = new Receiver(local);
         assertThat(far.bodies()).containsExactly("a", "b", "c");
         assertThat(far.ends).isEmpty();
@@ -110,7 +110,7 @@ class QueueLinkTest {
         link.cut();
         CompletableFuture<Boolean> lost = remote.add(message("d"), Duration.ZERO);
         CompletableFuture<Void> synced = link.guest.synced();
-        tick(LinkEnd.SILENT_TICKS_MAX + 1);
+        tick(QueueLinks.SILENT_TICKS_MAX + 1);
 
         assertThat(near.bodies()).containsExactly("a", "b", "c");
         assertThat(near.messages).allMatch(held -> held.deliveryCount() == 2);
@@ -123,8 +123,8 @@ class QueueLinkTest {
 
     private void tick(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            link.guest.tick();
-            link.host.tick();
+            link.guest.tick(QueueLinks.SILENT_TICKS_MAX);
+            link.host.tick(QueueLinks.SILENT_TICKS_MAX);
             link.carry();
         }
     }
