@@ -1,6 +1,5 @@
 package io.holdfast.node.backup;
 
-import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupTable;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -19,7 +18,6 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.v1.PartitionCut;
-import io.holdfast.v1.WriteOutcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -85,10 +83,7 @@ final class PartitionCuts {
     }
 
     private <T> CompletableFuture<T> ask(GroupId partition, Function<PartitionReplica, T> question) {
-        PartitionReplica replica = node.state().replica(partition);
-        if (replica == null) {
-            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
-        }
+        PartitionReplica replica = node.state().requireReplica(partition);
         return replica.quietBarrier().thenApplyAsync(ok -> question.apply(replica), node.executor());
     }
 }

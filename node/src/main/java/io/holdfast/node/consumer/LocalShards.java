@@ -19,7 +19,6 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.storage.log.LogSlice;
-import io.holdfast.v1.WriteOutcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -43,7 +42,7 @@ final class LocalShards {
 
     /** Asks a shard that this node leads. Activates it first if it is hibernated. */
     <T> CompletableFuture<T> onLeader(GroupId shard, Function<ConsumerGroupCoordinator, CompletableFuture<T>> action) {
-        PartitionReplica replica = replica(shard);
+        PartitionReplica replica = state.requireReplica(shard);
         return replica.activate().thenCompose(ok -> {
             if (!replica.consumerGroups().leads()) {
                 throw replica.consumerGroups().notLeader();
@@ -61,18 +60,10 @@ final class LocalShards {
                     .coordinator()
                     .views()));
         }
-        return replica(shard)
+        return state.requireReplica(shard)
                 .barrier()
                 .thenCompose(ok -> onLeader(
                         shard, coordinator -> CompletableFuture.completedFuture(question.apply(coordinator.views()))));
-    }
-
-    private PartitionReplica replica(GroupId group) {
-        PartitionReplica replica = state.replica(group);
-        if (replica == null) {
-            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
-        }
-        return replica;
     }
 
     CompletableFuture<ListShardResponse> list(RequestContext context, ListShardRequest request) {
@@ -99,7 +90,7 @@ final class LocalShards {
 
     /** Neither activates the shard nor prevents its hibernation, unless a subscription must be stored first. */
     CompletableFuture<ListPositionsResponse> positions(ListPositionsRequest request) {
-        PartitionReplica shard = replica(GroupId.ofPartition(request.getTopicId(), request.getShard()));
+        PartitionReplica shard = state.requireReplica(GroupId.ofPartition(request.getTopicId(), request.getShard()));
         return outside.storeSubscriptions()
                 .thenCompose(ok -> shard.quietBarrier())
                 .thenApply(ok -> ListPositionsResponse.newBuilder()
@@ -109,7 +100,8 @@ final class LocalShards {
 
     /** Does not activate the partition. If its hibernation is confirmed, its files contain everything needed. */
     CompletableFuture<MeasureLagResponse> measure(MeasureLagRequest request) {
-        PartitionReplica replica = replica(GroupId.ofPartition(request.getTopicId(), request.getPartition()));
+        PartitionReplica replica =
+                state.requireReplica(GroupId.ofPartition(request.getTopicId(), request.getPartition()));
         return request.getFresh()
                 ? replica.barrier().thenApply(ok -> measure(replica, request))
                 : CompletableFuture.completedFuture(measure(replica, request));

@@ -17,6 +17,7 @@ import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicPartition;
+import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -273,6 +274,15 @@ public final class ClusterState {
 
     public @Nullable PartitionReplica replica(GroupId group) {
         return replicas.get(group);
+    }
+
+    /** @throws Refusal NOT_LEADER if this node has no replica */
+    public PartitionReplica requireReplica(GroupId group) {
+        PartitionReplica replica = replicas.get(group);
+        if (replica == null) {
+            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
+        }
+        return replica;
     }
 
     /** Whether this node's replica leads, or is hibernated and would lead. */

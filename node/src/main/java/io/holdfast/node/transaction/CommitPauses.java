@@ -1,7 +1,6 @@
 package io.holdfast.node.transaction;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.coordinator.TransactionCoordinator;
 import io.holdfast.internal.v1.PauseCommitsRequest;
@@ -12,7 +11,6 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,11 +95,7 @@ public final class CommitPauses {
     }
 
     private long term(GroupId shard) {
-        PartitionReplica replica = node.state().replica(shard);
-        if (replica == null) {
-            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
-        }
-        return replica.group().term();
+        return node.state().requireReplica(shard).group().term();
     }
 
     private static PauseCommitsResponse response(long term, long commits) {

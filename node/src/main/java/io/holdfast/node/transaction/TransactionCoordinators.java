@@ -20,13 +20,10 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.ShardCoordinators;
 import io.holdfast.node.request.SystemShards;
-import io.holdfast.v1.WriteOutcome;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -37,14 +34,15 @@ final class TransactionCoordinators {
     private final NodeContext node;
     private final ClusterState state;
     private final SystemShards shards;
-    private final Participants participants;
-    private final Map<PartitionReplica, TransactionCoordinator> local = new ConcurrentHashMap<>();
+    private final ShardCoordinators<TransactionCoordinator> local;
 
     TransactionCoordinators(NodeContext node, Participants participants) {
         this.node = node;
         this.state = node.state();
-        this.participants = participants;
         shards = new SystemShards(state, node.metadata(), SystemTopics.TRANSACTIONS);
+        Timer timer = Timer.of(node.timer(), node.executor());
+        local = new ShardCoordinators<>(
+                state, shards, replica -> new TransactionCoordinator(replica, participants, node.executor(), timer));
     }
 
     /** @throws Refusal if the cluster has no transactions yet, or if the id is not valid */
@@ -84,7 +82,7 @@ final class TransactionCoordinators {
             GroupId shard,
             Function<TransactionCoordinator, CompletableFuture<T>> here,
             Function<Channel, ListenableFuture<T>> remote) {
-        return node.forwarder().run(context, shard, () -> leading(shard).thenCompose(here), remote);
+        return node.forwarder().run(context, shard, () -> local.leading(shard).thenCompose(here), remote);
     }
 
     /** Creates the shards if necessary. */
@@ -125,86 +123,25 @@ final class TransactionCoordinators {
                 leader -> TransactionNodeServiceGrpc.newFutureStub(leader).getTransactionalId(request));
     }
 
-    /** Activates the shard if it is hibernated. Fails if this node does not lead it. */
-    private CompletableFuture<TransactionCoordinator> leading(GroupId shard) {
-        PartitionReplica replica = state.replica(shard);
-        if (replica == null) {
-            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
-        }
-        return replica.activate().thenApply(ok -> {
-            if (!leads(replica)) {
-                throw replica.notLeader();
-            }
-            return of(replica);
-        });
-    }
-
-    private static boolean leads(PartitionReplica replica) {
-        return replica.isOpen() && replica.group().isReadyLeader();
-    }
-
-    private TransactionCoordinator of(PartitionReplica replica) {
-        return local.computeIfAbsent(
-                replica,
-                first -> new TransactionCoordinator(
-                        replica, participants, node.executor(), Timer.of(node.timer(), node.executor())));
-    }
-
-    /** Keeps the shards with active transactions from hibernating, and lets those that this node leads do their work. */
     void tick() {
-        local.keySet().removeIf(replica -> state.replica(replica.group().group()) != replica);
-        for (PartitionReplica replica : busyReplicas()) {
-            try {
-                if (replica.isOpen() || replica.isHibernated()) {
-                    replica.activate();
-                }
-                if (leads(replica)) {
-                    of(replica).tick();
-                }
-            } catch (Refusal closedMeanwhile) {
-                // The next leader continues.
-            }
-        }
+        local.tick(replica -> activeIn(replica) > 0, TransactionCoordinator::tick);
     }
 
     /** Number of active transactions that this node coordinates. */
     long activeCount() {
-        return busyReplicas().stream()
-                .filter(TransactionCoordinators::leads)
-                .mapToLong(TransactionCoordinators::activeCount)
+        return local.measure(ShardCoordinators::leads, TransactionCoordinators::activeIn)
                 .sum();
     }
 
     /** Milliseconds since the oldest of them began. */
     long oldestAgeMs() {
-        long oldest = 0;
-        for (PartitionReplica replica : busyReplicas()) {
-            try {
-                oldest = leads(replica) ? Math.max(oldest, of(replica).oldestAgeMs()) : oldest;
-            } catch (Refusal closedMeanwhile) {
-                // The next leader reports it.
-            }
-        }
-        return oldest;
+        return local.measure(
+                        ShardCoordinators::leads,
+                        replica -> activeIn(replica) > 0 ? local.of(replica).oldestAgeMs() : 0)
+                .reduce(0, Math::max);
     }
 
-    /** This node's replicas of shards that have an active transaction. */
-    private List<PartitionReplica> busyReplicas() {
-        List<PartitionReplica> busy = new ArrayList<>();
-        for (GroupId shard : shards.all()) {
-            PartitionReplica replica = state.replica(shard);
-            if (replica != null && activeCount(replica) > 0) {
-                busy.add(replica);
-            }
-        }
-        return busy;
-    }
-
-    private static long activeCount(PartitionReplica replica) {
-        try {
-            return replica.number(TransactionTable.TYPE, TransactionTable::activeCount);
-        } catch (Refusal damaged) {
-            return 0; // the replica has reported it, and the other replicas continue
-        }
+    private static long activeIn(PartitionReplica replica) {
+        return replica.number(TransactionTable.TYPE, TransactionTable::activeCount);
     }
 }

@@ -7,7 +7,6 @@ import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.session.OutboxTargets;
 import io.holdfast.consensus.session.SessionCoordinator;
@@ -31,16 +30,15 @@ import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.ShardCoordinators;
 import io.holdfast.node.request.SystemShards;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.TopicPartition;
-import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -53,15 +51,16 @@ final class SessionCoordinators {
     private final NodeContext node;
     private final ClusterState state;
     private final SystemShards shards;
-    private final OutboxTargets destinations;
     private final SharedCall<GroupId> creation;
-    private final Map<PartitionReplica, SessionCoordinator> local = new ConcurrentHashMap<>();
+    private final ShardCoordinators<SessionCoordinator> local;
 
     SessionCoordinators(NodeContext node, OutboxTargets destinations) {
         this.node = node;
         this.state = node.state();
-        this.destinations = destinations;
         shards = new SystemShards(state, node.metadata(), SystemTopics.SESSIONS);
+        Timer timer = Timer.of(node.timer(), node.executor());
+        local = new ShardCoordinators<>(
+                state, shards, replica -> new SessionCoordinator(replica, destinations, node.executor(), timer));
         creation = new SharedCall<>(() -> shards.findOrCreate(node.ownRequest(), ""));
     }
 
@@ -227,70 +226,22 @@ final class SessionCoordinators {
                     .run(
                             context,
                             shard,
-                            () -> leading(shard).thenCompose(here),
+                            () -> local.leading(shard).thenCompose(here),
                             leader -> remote.apply(SessionNodeServiceGrpc.newFutureStub(leader)));
         });
     }
 
     // ---- the shards that this node leads
 
-    /** Activates the shard if it is hibernated. Fails if this node does not lead it. */
-    private CompletableFuture<SessionCoordinator> leading(GroupId shard) {
-        PartitionReplica replica = state.replica(shard);
-        if (replica == null) {
-            throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
-        }
-        return replica.activate().thenApply(ok -> {
-            if (!leads(replica)) {
-                throw replica.notLeader();
-            }
-            return of(replica);
-        });
-    }
-
-    private static boolean leads(PartitionReplica replica) {
-        return replica.isOpen() && replica.group().isReadyLeader();
-    }
-
-    private SessionCoordinator of(PartitionReplica replica) {
-        return local.computeIfAbsent(
-                replica,
-                first -> new SessionCoordinator(
-                        replica, destinations, node.executor(), Timer.of(node.timer(), node.executor())));
-    }
-
-    /** Keeps the shards with work from hibernating, and lets those that this node leads do it. */
     void tick() {
-        local.keySet().removeIf(replica -> state.replica(replica.group().group()) != replica);
-        for (GroupId shard : shards.all()) {
-            PartitionReplica replica = state.replica(shard);
-            try {
-                if (replica == null || replica.number(SessionTable.TYPE, SessionTable::wakeMs) > replica.nowMs()) {
-                    continue;
-                }
-                if (replica.isOpen() || replica.isHibernated()) {
-                    replica.activate();
-                }
-                if (leads(replica)) {
-                    of(replica).tick();
-                }
-            } catch (Refusal closedMeanwhile) {
-                // The next leader continues.
-            }
-        }
+        local.tick(
+                replica -> replica.number(SessionTable.TYPE, SessionTable::wakeMs) <= replica.nowMs(),
+                SessionCoordinator::tick);
     }
 
     /** The sum of a number over the shards that this node leads. */
     long sum(ToLongFunction<SessionTable> number) {
-        long sum = 0;
-        for (GroupId shard : shards.all()) {
-            PartitionReplica replica = state.replica(shard);
-            try {
-                sum += replica != null && state.leads(replica) ? replica.number(SessionTable.TYPE, number) : 0;
-            } catch (Refusal closedMeanwhile) {
-                // The next leader reports it.
-            }
-        }
-        return sum;
+        return local.measure(state::leads, replica -> replica.number(SessionTable.TYPE, number))
+                .sum();
     }
 }
