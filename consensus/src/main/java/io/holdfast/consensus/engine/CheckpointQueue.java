@@ -1,9 +1,9 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.ThreadPools;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +59,7 @@ final class CheckpointQueue {
     private synchronized void callThread() {
         if (running < runningMax()) {
             running++;
-            try {
-                threads.execute(this::work);
-            } catch (RejectedExecutionException e) { // the node stops
+            if (!ThreadPools.tryExecute(threads, this::work)) {
                 running--;
             }
         }

@@ -3,6 +3,7 @@ package io.holdfast.node.gateway;
 import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.ConnectionMemory.Account;
 import io.holdfast.node.request.InboundMemory;
@@ -24,7 +25,6 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -185,10 +185,6 @@ public final class ClientSocket {
     }
 
     private void onLoop(Runnable task) {
-        try {
-            channel.eventLoop().execute(task);
-        } catch (RejectedExecutionException e) {
-            // The port has closed, and with it the connection.
-        }
+        ThreadPools.tryExecute(channel.eventLoop(), task);
     }
 }

@@ -4,6 +4,7 @@ import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.node.subject.live.EventLoops;
 import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.node.subject.live.SubscriberBacklog;
@@ -16,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -324,11 +324,7 @@ public final class OutgoingBytes {
     }
 
     void onLoop(Runnable task) {
-        try {
-            channel.eventLoop().execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the port has closed, and its connections with it", e);
-        }
+        ThreadPools.tryExecute(channel.eventLoop(), task);
     }
 
     /** While the client does not read, frames stay here, where they fill their buffers. On the event loop. */

@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -33,7 +34,7 @@ public final class SubjectIndexer implements AutoCloseable {
     private final ClusterState state;
     private final SubjectIndex index;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = new Thread(this::run, "subject-index");
+    private final Thread thread = ThreadPools.daemons("subject-index").newThread(this::run);
     private @Nullable MetadataImage seen;
     private List<TopicRow> topics = List.of();
 
@@ -41,7 +42,6 @@ public final class SubjectIndexer implements AutoCloseable {
         this.state = state;
         this.index = new SubjectIndex(directory, System::nanoTime, isDiskFull);
         registry.register("holdfast.subjects.index.lag.records", (Gauge<Long>) index::lag);
-        thread.setDaemon(true);
         thread.start();
     }
 

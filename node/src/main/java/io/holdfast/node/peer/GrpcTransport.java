@@ -13,10 +13,10 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.consensus.ThreadPools;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -108,17 +108,8 @@ public final class GrpcTransport<S> implements PeerTransport<S>, Executor {
     /** Drops the task if the node has stopped. */
     @Override
     public void execute(Runnable task) {
-        if (eventLoop == null || !accepts(eventLoop, task)) {
-            accepts(fallback, task);
-        }
-    }
-
-    private static boolean accepts(Executor executor, Runnable task) {
-        try {
-            executor.execute(task);
-            return true;
-        } catch (RejectedExecutionException stopped) {
-            return false;
+        if (eventLoop == null || !ThreadPools.tryExecute(eventLoop, task)) {
+            ThreadPools.tryExecute(fallback, task);
         }
     }
 

@@ -1,11 +1,11 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.replica.GroupHosts;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,14 +61,10 @@ public final class EngineMove implements Closeable {
 
     private void trigger() {
         if (state.image().engines().hasChanged() && queued.compareAndSet(false, true)) {
-            try {
-                thread.execute(() -> {
-                    queued.set(false);
-                    step();
-                });
-            } catch (RejectedExecutionException e) {
-                LOG.debug("stopping; no further step");
-            }
+            ThreadPools.tryExecute(thread, () -> {
+                queued.set(false);
+                step();
+            });
         }
     }
 

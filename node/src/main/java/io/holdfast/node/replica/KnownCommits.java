@@ -3,7 +3,7 @@ package io.holdfast.node.replica;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.RateLimiter;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.EntryId;
@@ -35,8 +35,8 @@ public final class KnownCommits implements Closeable {
     private final CommitFile file;
     private final ClusterState state;
     private final MetadataReplica metadata;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            new ThreadFactoryBuilder().setNameFormat("commits").setDaemon(true).build());
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(ThreadPools.daemons("commits"));
     private final RateLimiter warnings = RateLimiter.create(1 / 600.0);
     /** Entries from before the start that their replicas have not applied again. */
     private final Map<GroupId, EntryId> earlier;

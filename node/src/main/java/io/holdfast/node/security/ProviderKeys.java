@@ -1,8 +1,8 @@
 package io.holdfast.node.security;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.nimbusds.jose.jwk.JWKSet;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.text.TextFile;
 import io.holdfast.v1.ErrorReason;
 import java.io.Closeable;
@@ -38,10 +38,7 @@ final class ProviderKeys implements Closeable {
     private final String from;
     private final LongSupplier nanos;
     private final ScheduledExecutorService reader =
-            Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
-                    .setDaemon(true)
-                    .setNameFormat("token-keys")
-                    .build());
+            Executors.newSingleThreadScheduledExecutor(ThreadPools.daemons("token-keys"));
     private volatile JWKSet keys = new JWKSet();
     private CompletableFuture<Void> asked = CompletableFuture.completedFuture(null);
     private long askedAt;

@@ -1,9 +1,9 @@
 package io.holdfast.node.subject.live;
 
+import io.holdfast.consensus.ThreadPools;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the sending of live messages from one event loop to another. Any thread. */
@@ -16,13 +16,8 @@ public final class EventLoops {
      */
     public static void afterReads(@Nullable Executor target, Runnable handOver) {
         EventExecutor own = ThreadExecutorMap.currentExecutor();
-        if (own == null || own == target) {
-            handOver.run();
-            return;
-        }
-        try {
-            own.execute(handOver);
-        } catch (RejectedExecutionException e) { // this loop ends, but the target may go on
+        // If this loop ends, the target may still go on.
+        if (own == null || own == target || !ThreadPools.tryExecute(own, handOver)) {
             handOver.run();
         }
     }
