@@ -422,6 +422,7 @@ class ArchitectureTest {
                 "metadata",
                 "peer",
                 "tls",
+                "task",
                 "config");
         checkOrder("io.holdfast.node.", order);
         classes()
