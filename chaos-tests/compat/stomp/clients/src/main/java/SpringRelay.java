@@ -60,8 +60,13 @@ public final class SpringRelay {
     private void run() throws InterruptedException {
         relay.start();
         expect("the broker is available", true, next(availability));
-        application.convertAndSend(REGISTRY, "users");
-        expect("a system subscription", "users", body(next(toRegistry)));
+        // The relay reports the broker as available before it subscribes.
+        Message<?> users;
+        do {
+            application.convertAndSend(REGISTRY, "users");
+            users = toRegistry.poll(1, TimeUnit.SECONDS);
+        } while (users == null);
+        expect("a system subscription", "users", body(users));
 
         browser("ann", StompCommand.CONNECT, "", "accept-version", "1.1,1.2", "heart-beat", "10000,10000");
         StompHeaderAccessor connected = headers(next(toBrowsers));

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class AmqpProgramsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeTheJmsClient() throws Exception {
         assertThat(results("JmsSessions"))
                 .containsExactly(

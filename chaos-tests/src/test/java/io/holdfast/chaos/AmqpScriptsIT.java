@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class AmqpScriptsIT {
     Path folder;
 
     @Test
+    @Tag("slow")
     void shouldServeCelery() throws Exception {
         runOnBoth(python("celery"));
     }

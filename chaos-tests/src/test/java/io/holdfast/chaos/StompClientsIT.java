@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class StompClientsIT {
     Path folder;
 
     @Test
+    @Tag("slow")
     void shouldServeSpringsRelay() throws IOException {
         runOnBoth((tcp, web) ->
                 StartedProgram.builtJava(PROGRAMS, "SpringRelay", tcp.getHost(), Integer.toString(tcp.getPort())));
