@@ -133,6 +133,7 @@ class ArchitectureTest {
             "io.holdfast.node.subject.live",
             "io.holdfast.node.subject.router",
             "io.holdfast.node.subject.service",
+            "io.holdfast.node.task",
             "io.holdfast.record",
             "io.holdfast.storage.log",
             "io.holdfast.subject",
