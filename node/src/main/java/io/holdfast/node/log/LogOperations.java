@@ -28,8 +28,6 @@ import io.holdfast.v1.LookupOffsetsResponse;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.PartitionOffset;
-import io.holdfast.v1.PublishRequest;
-import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadLastValuesRequest;
 import io.holdfast.v1.ReadLastValuesResponse;
@@ -86,8 +84,8 @@ public final class LogOperations {
                 .build();
     }
 
-    CompletableFuture<PublishResponse> publish(RequestContext context, PublishRequest request) {
-        return records.publish(context, request);
+    RecordPublisher records() {
+        return records;
     }
 
     BatchWriter writer() {

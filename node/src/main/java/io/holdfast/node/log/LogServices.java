@@ -1,6 +1,8 @@
 package io.holdfast.node.log;
 
+import io.holdfast.internal.v1.NodeProducerServiceGrpc;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
@@ -25,6 +27,10 @@ public final class LogServices {
         operations = new LogOperations(node, appends, reads, transactions);
         node.api().add(operations.service());
         node.api().add(new BackupOperations(node, appends).service());
+        node.api()
+                .addInternal(ApiService.of(NodeProducerServiceGrpc.getServiceDescriptor())
+                        .unary(NodeProducerServiceGrpc.getPublishEncodedMethod(), records()::publishEncoded)
+                        .build());
     }
 
     public AppendValidator appends() {
@@ -35,13 +41,17 @@ public final class LogServices {
         return operations.writer();
     }
 
+    public RecordPublisher records() {
+        return operations.records();
+    }
+
     public Reads reads() {
         return reads;
     }
 
     /** The call Publish, for a feature that has checked the permissions and limits of its user. It may also throw its refusal. */
     public CompletableFuture<PublishResponse> publish(RequestContext context, PublishRequest request) {
-        return operations.publish(context, request);
+        return records().publish(context, request);
     }
 
     /** The call DescribeProducer, without a check of permissions. It may also throw its refusal. */

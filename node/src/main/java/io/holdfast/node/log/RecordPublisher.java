@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -11,6 +12,9 @@ import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.NodeProducerServiceGrpc;
+import io.holdfast.internal.v1.PublishEncodedRequest;
+import io.holdfast.internal.v1.PublishEncodedResponse;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
@@ -30,8 +34,8 @@ import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Sequence;
-import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.TransactionRef;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +44,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes single records: chooses their partitions, forwards them to the leaders, and creates batches for partitions that this node
  * leads. Any thread.
  */
-final class RecordPublisher {
+public final class RecordPublisher {
     /** Delay before a retry after keys have moved to another partition. */
     private static final Executor LATER = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
@@ -77,10 +82,7 @@ final class RecordPublisher {
         }
         TopicRow topic = node.state().topic(request.getTopic(), request.getTopicId());
         if (request.hasPartition()) {
-            if (request.hasKeysVersion()) {
-                TopicKeys.checkChosenByRange(topic);
-            }
-            return publishTo(context, topic, request.getPartition(), request);
+            return publishTo(context, group(request), request);
         }
         if (request.hasSequence() || request.hasExpectedOffset() || request.hasKeysVersion()) {
             throw Refusal.invalid(
@@ -135,7 +137,8 @@ final class RecordPublisher {
             records.setKeysVersion(topic.getAssignments(partition).getKeysVersion());
         }
         PublishRequest part = records.setPartition(partition).build();
-        return retryIfKeysMoved(context, part, publishTo(context, topic, partition, part), deadlineNanos);
+        GroupId group = node.state().group(node.state().topic(topic.getName(), topic.getTopicId()), partition);
+        return retryIfKeysMoved(context, part, publishTo(context, group, part), deadlineNanos);
     }
 
     private static byte @Nullable [] placingKey(Record record) {
@@ -176,13 +179,7 @@ final class RecordPublisher {
     }
 
     private CompletableFuture<PublishResponse> publishTo(
-            RequestContext context, TopicRow topic, int partition, PublishRequest request) {
-        GroupId group = node.state()
-                .group(TopicPartition.newBuilder()
-                        .setTopic(topic.getName())
-                        .setTopicId(topic.getTopicId())
-                        .setPartition(partition)
-                        .build());
+            RequestContext context, GroupId group, PublishRequest request) {
         return node.forwarder()
                 .runBundled(
                         context,
@@ -214,14 +211,8 @@ final class RecordPublisher {
     /** Creates a batch of each series of records that are all scheduled or all not scheduled. */
     private CompletableFuture<PublishResponse> publishHere(
             RequestContext context, GroupId group, PublishRequest request) {
-        Sequence sequence = request.hasSequence() ? request.getSequence() : null;
-        Terms terms = Terms.NONE
-                .withAdmitted(large.isLarge(request.getSerializedSize()))
-                .withUser(producers.check(context, sequence))
-                // Below this level, live subscribers get nothing from logs.
-                .withSkipLive(request.getSkipLive() && node.state().image().supports(FeatureLevel.SECOND))
-                .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
-                .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
+        Sequence sequence = sequence(request);
+        Terms terms = terms(context, request);
         long nowMs = System.currentTimeMillis();
         List<Record> records = request.getRecordsList();
         List<LogRecord> logRecords = records.stream()
@@ -230,7 +221,7 @@ final class RecordPublisher {
         if (terms.expectedOffset() != null && records.stream().anyMatch(Record::hasDeliverAt)) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
-        TransactionRef transaction = request.hasTransaction() ? request.getTransaction() : null;
+        TransactionRef transaction = transaction(request);
         if (transaction != null && records.stream().anyMatch(Record::hasDeliverAt)) {
             publisher.checkMaySchedule(context);
         }
@@ -244,8 +235,10 @@ final class RecordPublisher {
             }
             List<LogRecord> part = logRecords.subList(from, until);
             boolean scheduled = records.get(from).hasDeliverAt();
+            Sequence first = BatchPublisher.plus(sequence, from);
+            ByteBuffer batch = encode(part, bytesMax(part), first, transaction);
             CompletableFuture<PublishResponse> answer =
-                    store(context, transaction, group, part, scheduled, BatchPublisher.plus(sequence, from), terms);
+                    store(context, transaction, group, batch, scheduled, first, terms);
             parts.add(
                     records.size() == part.size()
                             ? answer
@@ -267,24 +260,95 @@ final class RecordPublisher {
         });
     }
 
+    /** Completes with a result for each record. It checks no permissions, and may also throw its refusal. */
+    public CompletableFuture<List<PublishResult>> publishOwn(RequestContext context, NodeBatch batch) {
+        PublishRequest header = batch.header();
+        int bytes = bytesMax(batch.records());
+        if (large.isLarge(bytes) || !node.state().image().supports(FeatureLevel.THIRD)) {
+            // A large record must wait for its turn before it is copied. An older leader takes no encoded batch.
+            return publish(context, batch.toRequest()).thenApply(PublishResponse::getResultsList);
+        }
+        GroupId group = group(header);
+        // Each attempt encodes, so that a batch that waits for a leader takes no further memory.
+        Supplier<ByteBuffer> encoded = () -> encode(batch.records(), bytes, sequence(header), transaction(header));
+        return node.forwarder()
+                .runBundled(
+                        context,
+                        group,
+                        () -> storeEncoded(context, group, header, encoded, batch.isScheduled()),
+                        NodeProducerServiceGrpc.getPublishEncodedMethod(),
+                        () -> PublishEncodedRequest.newBuilder()
+                                .setHeader(header)
+                                .setBatch(UnsafeByteOperations.unsafeWrap(encoded.get()))
+                                .setScheduled(batch.isScheduled())
+                                .build())
+                .thenApply(PublishEncodedResponse::getResultsList);
+    }
+
+    /** Answers the {@link #publishOwn} of another node. */
+    CompletableFuture<PublishEncodedResponse> publishEncoded(RequestContext context, PublishEncodedRequest request) {
+        PublishRequest header = request.getHeader();
+        return storeEncoded(
+                context, group(header), header, request.getBatch()::asReadOnlyByteBuffer, request.getScheduled());
+    }
+
+    private GroupId group(PublishRequest header) {
+        TopicRow topic = node.state().topic(header.getTopic(), header.getTopicId());
+        if (header.hasKeysVersion()) {
+            TopicKeys.checkChosenByRange(topic);
+        }
+        return node.state().group(topic, header.getPartition());
+    }
+
+    /** {@link BatchCheck} checks the size of each record. */
+    private CompletableFuture<PublishEncodedResponse> storeEncoded(
+            RequestContext context,
+            GroupId group,
+            PublishRequest header,
+            Supplier<ByteBuffer> batch,
+            boolean scheduled) {
+        appends.leader(group);
+        Terms terms = terms(context, header);
+        return store(context, transaction(header), group, batch.get(), scheduled, sequence(header), terms)
+                .thenApply(stored -> PublishEncodedResponse.newBuilder()
+                        .addAllResults(stored.getResultsList())
+                        .build());
+    }
+
+    private Terms terms(RequestContext context, PublishRequest request) {
+        return Terms.NONE
+                .withAdmitted(large.isLarge(request.getSerializedSize()))
+                .withUser(producers.check(context, sequence(request)))
+                // Below this level, live subscribers get nothing from logs.
+                .withSkipLive(request.getSkipLive() && node.state().image().supports(FeatureLevel.SECOND))
+                .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
+                .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
+    }
+
+    private static @Nullable Sequence sequence(PublishRequest request) {
+        return request.hasSequence() ? request.getSequence() : null;
+    }
+
+    private static @Nullable TransactionRef transaction(PublishRequest request) {
+        return request.hasTransaction() ? request.getTransaction() : null;
+    }
+
     private LogRecord checked(RequestContext context, GroupId group, Record record, long nowMs) {
         LogRecord log = RecordConversion.toLog(record, nowMs);
         appends.checkRecordSize(group, context.principal(), log.sizeInBytes());
         return log;
     }
 
-    private CompletableFuture<PublishResponse> store(
-            RequestContext context,
-            @Nullable TransactionRef transaction,
-            GroupId group,
-            List<LogRecord> records,
-            boolean scheduled,
-            @Nullable Sequence sequence,
-            Terms terms) {
+    private static int bytesMax(List<LogRecord> records) {
         int bytes = RecordBatch.HEADER_BYTES;
         for (LogRecord record : records) {
             bytes += RecordBatchBuilder.sizeInBytesMax(record);
         }
+        return bytes;
+    }
+
+    private static ByteBuffer encode(
+            List<LogRecord> records, int bytes, @Nullable Sequence sequence, @Nullable TransactionRef transaction) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE, bytes);
         if (sequence != null) {
             builder.producer(sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence());
@@ -292,13 +356,25 @@ final class RecordPublisher {
             builder.producer(transaction.getProducerId(), transaction.getEpoch(), 0);
         }
         records.forEach(builder::add);
+        return builder.build();
+    }
+
+    private CompletableFuture<PublishResponse> store(
+            RequestContext context,
+            @Nullable TransactionRef transaction,
+            GroupId group,
+            ByteBuffer batch,
+            boolean scheduled,
+            @Nullable Sequence sequence,
+            Terms terms) {
+        int count = new RecordBatch(batch).recordCount();
         return publisher
-                .take(context, transaction, group, builder.build(), sequence, terms, scheduled)
+                .take(context, transaction, group, batch, sequence, terms, scheduled)
                 .thenApply(taken -> {
                     List<PublishResult> singles = taken.singles();
                     return response(
                             Headers.token(ByteString.EMPTY, group, taken.last().highWatermark()),
-                            singles == null ? inARow(group, records.size(), taken.last()) : singles);
+                            singles == null ? inARow(group, count, taken.last()) : singles);
                 });
     }
 

@@ -2,14 +2,18 @@ package io.holdfast.node.message;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.record.HeaderNames;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.TypedValue;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -50,37 +54,36 @@ public final class MessageRecords {
      *
      * @throws Refusal if the expiration is invalid, or the headers are nested too deep
      */
-    public static Record toRecord(BrokerMessage message) {
-        Record.Builder record = Record.newBuilder().setValue(message.body());
+    public static LogRecord toRecord(BrokerMessage message, long timestampMs) {
+        List<RecordHeader> headers = new ArrayList<>();
         Long ttl = expirationMs(message);
-        if (ttl != null) {
-            record.setTtl(Durations.fromMillis(ttl));
-        }
         if (!message.exchange().isEmpty()) {
-            add(record, EXCHANGE, ByteString.copyFromUtf8(message.exchange()));
+            headers.add(header(EXCHANGE, message.exchange()));
         }
-        add(record, ROUTING_KEY, ByteString.copyFromUtf8(message.routingKey()));
+        headers.add(header(ROUTING_KEY, message.routingKey()));
         for (MessageProperty property : PROPERTIES) {
             ByteString value = message.properties().bytes(property);
             if (value != null) {
-                add(record, NAMES[property.ordinal()], value);
+                headers.add(new RecordHeader(NAMES[property.ordinal()], value.toByteArray()));
             }
         }
         StringBuilder types = new StringBuilder();
         message.headers().forEach((name, value) -> {
             boolean isEscaped = name.startsWith(RESERVED) || BY_NAME.containsKey(name);
-            record.addHeaders(Header.newBuilder()
-                    .setName(isEscaped ? ESCAPE + name : name)
-                    .setValue(TypedText.write(value, types)));
+            byte[] text = TypedText.write(value, types).toByteArray();
+            headers.add(new RecordHeader(isEscaped ? ESCAPE + name : name, text));
         });
-        if (types.chars().anyMatch(letter -> letter != TypedText.TEXT)) {
-            add(record, TYPES, ByteString.copyFromUtf8(types.toString()));
+        if (!types.isEmpty() && types.chars().anyMatch(letter -> letter != TypedText.TEXT)) {
+            headers.add(header(TYPES, types.toString()));
         }
-        return record.build();
+        if (ttl != null) {
+            headers.add(header(HeaderNames.TTL_MS, ttl.toString()));
+        }
+        return new LogRecord(timestampMs, null, message.body().toByteArray(), headers);
     }
 
-    private static void add(Record.Builder record, String name, ByteString value) {
-        record.addHeaders(Header.newBuilder().setName(name).setValue(value));
+    private static RecordHeader header(String name, String value) {
+        return new RecordHeader(name, value.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

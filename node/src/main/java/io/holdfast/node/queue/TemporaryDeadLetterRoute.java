@@ -1,7 +1,6 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
@@ -48,7 +47,7 @@ final class TemporaryDeadLetterRoute implements DeadLetterRoute {
     }
 
     private CompletableFuture<?> store(TopicRow topic, String queue, BrokerMessage message, Cause cause) {
-        LogRecord content = RecordConversion.toLog(MessageRecords.toRecord(message), System.currentTimeMillis());
+        LogRecord content = MessageRecords.toRecord(message, System.currentTimeMillis());
         List<RecordHeader> headers = DeadLetterMover.ownHeaders(content);
         DeadLetterMover.header(headers, "queue", queue);
         DeadLetterMover.header(headers, "reason", cause.name().toLowerCase(Locale.ROOT));

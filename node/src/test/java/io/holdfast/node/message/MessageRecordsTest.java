@@ -36,7 +36,7 @@ class MessageRecordsTest {
     }
 
     private static Record stored(BrokerMessage message) {
-        return RecordConversion.toApi(RecordConversion.toLog(MessageRecords.toRecord(message), 0));
+        return RecordConversion.toApi(MessageRecords.toRecord(message, 0));
     }
 
     private static Map<String, String> headers(Record record) {
@@ -136,7 +136,7 @@ class MessageRecordsTest {
     void shouldRefuseAnInvalidExpiration(String expiration) {
         BrokerMessage message = message(MessageProperties.NONE.with(MessageProperty.EXPIRATION, expiration), Map.of());
 
-        assertThatThrownBy(() -> MessageRecords.toRecord(message))
+        assertThatThrownBy(() -> MessageRecords.toRecord(message, 0))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("invalid expiration");
     }
@@ -151,7 +151,7 @@ class MessageRecordsTest {
         BrokerMessage deeper = deepest.withHeaders(Map.of("a", TypedValues.of(List.of(deep))));
 
         assertThat(MessageRecords.toMessage(stored(deepest), "q")).isEqualTo(deepest);
-        assertThatThrownBy(() -> MessageRecords.toRecord(deeper)).hasMessageContaining("at most 24 deep");
+        assertThatThrownBy(() -> MessageRecords.toRecord(deeper, 0)).hasMessageContaining("at most 24 deep");
     }
 
     private static Map<String, TypedValue> table(Random random, int depth) {

@@ -4,11 +4,12 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
+import io.holdfast.node.log.LogServices;
+import io.holdfast.node.log.NodeBatch;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
-import io.holdfast.v1.PublishRequest;
-import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.WriteOutcome;
@@ -17,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,22 +35,37 @@ public final class NodeBatchSender implements TopicWriter.Sender {
 
     private static final long RETRY_AFTER_INTERNAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final HomeLog log;
+    /** The time of one attempt. A leader that is cut off may never answer. */
+    private static final Duration ATTEMPT = Duration.ofSeconds(5);
+
+    private final Function<NodeBatch, CompletableFuture<List<PublishResult>>> publish;
+    private final Supplier<CompletableFuture<Long>> newProducerId;
     private final Retry retry;
     /** Guarded by this object, like {@link #epoch}. */
     private @Nullable CompletableFuture<Long> producerId;
 
     private int epoch;
 
-    public NodeBatchSender(HomeLog log, Timer timer) {
-        this.log = log;
+    public NodeBatchSender(NodeContext node, LogServices log) {
+        this(
+                batch -> log.records().publishOwn(node.ownRequest().withDeadline(ATTEMPT), batch),
+                log::newProducerId,
+                Timer.of(node.timer(), node.executor()));
+    }
+
+    NodeBatchSender(
+            Function<NodeBatch, CompletableFuture<List<PublishResult>>> publish,
+            Supplier<CompletableFuture<Long>> newProducerId,
+            Timer timer) {
+        this.publish = publish;
+        this.newProducerId = newProducerId;
         retry = Retry.with((failure, last) -> isInternal(failure) ? RETRY_AFTER_INTERNAL_NANOS : RETRY_NANOS, timer)
                 .within(PATIENCE);
     }
 
     /** Completes with one result for each record, and never fails. A batch of a transaction brings its own sequence. */
     @Override
-    public CompletableFuture<List<PublishResult>> send(PublishRequest batch) {
+    public CompletableFuture<List<PublishResult>> send(NodeBatch batch) {
         Attempts attempts = new Attempts(batch);
         return retry.run(attempts::next, attempts::mayRepeat).exceptionally(attempts::lastResults);
     }
@@ -64,7 +82,7 @@ public final class NodeBatchSender implements TopicWriter.Sender {
 
     private synchronized CompletableFuture<Sequence> nextSequence() {
         if (producerId == null || producerId.isCompletedExceptionally() || epoch == Integer.MAX_VALUE) {
-            producerId = FutureFailures.caught(log::newProducerId);
+            producerId = FutureFailures.caught(newProducerId);
             epoch = 0;
         }
         int mine = epoch++;
@@ -79,31 +97,31 @@ public final class NodeBatchSender implements TopicWriter.Sender {
     /** One attempt follows the other, so they need no lock. */
     private final class Attempts {
         private final List<PublishResult> results = new ArrayList<>();
-        private PublishRequest batch;
+        private NodeBatch batch;
         /** Whether an attempt may have stored records without saying so. */
         private boolean isUncertain;
 
-        Attempts(PublishRequest batch) {
+        Attempts(NodeBatch batch) {
             this.batch = batch;
         }
         /** Fails unless all records are stored. */
         CompletableFuture<List<PublishResult>> next() {
             return numbered()
-                    .thenCompose(log::publish)
-                    .thenApply(PublishResponse::getResultsList)
-                    .exceptionally(failure -> Collections.nCopies(batch.getRecordsCount(), failed(failure)))
+                    .thenCompose(publish)
+                    .exceptionally(
+                            failure -> Collections.nCopies(batch.records().size(), failed(failure)))
                     .thenApply(this::merge);
         }
 
-        private CompletableFuture<PublishRequest> numbered() {
-            if (batch.hasSequence()) {
+        private CompletableFuture<NodeBatch> numbered() {
+            if (batch.header().hasSequence()) {
                 return CompletableFuture.completedFuture(batch);
             }
             return nextSequence().handle((sequence, failure) -> {
                 if (failure != null) {
                     throw Errors.ofRead(failure);
                 }
-                batch = batch.toBuilder().setSequence(sequence).build();
+                batch = batch.withHeader(batch.header().toBuilder().setSequence(sequence));
                 return batch;
             });
         }
@@ -138,14 +156,14 @@ public final class NodeBatchSender implements TopicWriter.Sender {
         private boolean changesProducer(Refusal why) {
             boolean isTaken = why.reason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
                     || why.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED;
-            if (!isTaken || batch.hasTransaction()) {
+            if (!isTaken || batch.header().hasTransaction()) {
                 return false;
             }
             forgetProducer();
             if (isUncertain || !results.stream().allMatch(PublishResult::hasError)) {
                 return false;
             }
-            batch = batch.toBuilder().clearSequence().build();
+            batch = batch.withHeader(batch.header().toBuilder().clearSequence());
             return true;
         }
 

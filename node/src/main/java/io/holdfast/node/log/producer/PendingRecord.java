@@ -1,6 +1,5 @@
 package io.holdfast.node.log.producer;
 
-import io.holdfast.node.log.RecordConversion;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.subject.PlacingKey;
@@ -34,9 +33,5 @@ record PendingRecord(
 
     boolean isScheduled() {
         return scheduled != null;
-    }
-
-    Record toApi() {
-        return scheduled == null ? RecordConversion.toApi(record) : scheduled;
     }
 }

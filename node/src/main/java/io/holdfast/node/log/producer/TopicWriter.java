@@ -7,16 +7,20 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.log.NodeBatch;
 import io.holdfast.node.request.Errors;
+import io.holdfast.record.LogRecord;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
 import io.holdfast.v1.WriteOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
@@ -48,7 +52,7 @@ final class TopicWriter {
 
     /** See {@link NodeBatchSender#send}. */
     interface Sender {
-        CompletableFuture<List<PublishResult>> send(PublishRequest batch);
+        CompletableFuture<List<PublishResult>> send(NodeBatch batch);
     }
 
     TopicWriter(TopicRow topic, Resources resources) {
@@ -150,11 +154,15 @@ final class TopicWriter {
         if (TopicKeys.hasRanges(row)) {
             request.setKeysVersion(row.getAssignments(line.partition).getKeysVersion());
         }
-        batch.forEach(message -> request.addRecords(message.toApi()));
+        List<LogRecord> records = batch.stream().map(PendingRecord::record).toList();
+        List<Record> scheduled = batch.stream()
+                .map(PendingRecord::scheduled)
+                .filter(Objects::nonNull)
+                .toList();
         // The result comes on the thread that applies entries, which must not deliver messages.
         resources
                 .sender
-                .send(request.build())
+                .send(new NodeBatch(request.build(), records, scheduled))
                 .thenAcceptAsync(results -> answered(line, row, batch, results, sinceNanos), resources.executor);
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.node.log.producer;
 
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.NodeBatch;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.PublishRequest;
@@ -49,15 +50,15 @@ public final class TransactionSender {
         return result;
     }
 
-    private CompletableFuture<List<PublishResult>> send(PublishRequest batch) {
-        Partition partition = new Partition(batch.getTopicId(), batch.getPartition());
-        PublishRequest numbered = batch.toBuilder()
+    private CompletableFuture<List<PublishResult>> send(NodeBatch batch) {
+        PublishRequest header = batch.header();
+        Partition partition = new Partition(header.getTopicId(), header.getPartition());
+        NodeBatch numbered = batch.withHeader(header.toBuilder()
                 .setTransaction(transaction)
                 .setSequence(Sequence.newBuilder()
                         .setProducerId(transaction.getProducerId())
                         .setEpoch(transaction.getEpoch())
-                        .setFirstSequence(stored.getOrDefault(partition, 0)))
-                .build();
+                        .setFirstSequence(stored.getOrDefault(partition, 0))));
         return shared.sender().send(numbered).thenApply(results -> {
             long count = results.stream().filter(result -> !result.hasError()).count();
             stored.merge(partition, (int) count, Integer::sum);

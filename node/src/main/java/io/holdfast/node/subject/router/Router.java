@@ -4,7 +4,6 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.log.LogServices;
-import io.holdfast.node.log.producer.HomeLog;
 import io.holdfast.node.log.producer.NodeBatchSender;
 import io.holdfast.node.log.producer.NodeProducer;
 import io.holdfast.node.metadata.ClusterState;
@@ -61,7 +60,7 @@ public final class Router implements AutoCloseable {
                 node,
                 bus,
                 rates,
-                HomeLog.of(node, log),
+                new NodeBatchSender(node, log),
                 () -> GrpcFutures.outsideRequest(() -> node.metadata().lease(LEASE_TIMEOUT))
                         .whenCompleteAsync((isValid, failure) -> {}, node.executor()),
                 Timer.of(node.timer(), node.executor()));
@@ -72,7 +71,7 @@ public final class Router implements AutoCloseable {
             NodeContext node,
             LiveBus bus,
             UserRates rates,
-            HomeLog log,
+            NodeBatchSender sender,
             Supplier<CompletableFuture<Boolean>> lease,
             Timer timer) {
         ClusterState state = node.state();
@@ -81,7 +80,7 @@ public final class Router implements AutoCloseable {
         this.rates = rates;
         this.timer = timer;
         metrics = new RouterMetrics(node.metrics().registry());
-        producer = new NodeProducer(node, new NodeBatchSender(log, timer), timer);
+        producer = new NodeProducer(node, sender, timer);
         recentMetadata = new RecentMetadata(lease, timer::nanoTime);
         fallback = new FallbackTopic(node, recentMetadata);
         feed = new LogFeed(state, bus, this::relay, metrics, node.executor(), timer::nanoTime);

@@ -1,6 +1,7 @@
 package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.node.subject.router.SteppedTime;
 import io.holdfast.v1.ErrorReason;
@@ -19,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Partitions that know their producers, and answer when the test says so. They refuse a batch with a value that begins with "bad". */
-public final class FakeHomeLog implements HomeLog {
+public final class FakeHomeLog {
     public static final Refusal NO_ANSWER = new Refusal(
             ErrorReason.ERROR_REASON_UNAVAILABLE, WriteOutcome.WRITE_OUTCOME_UNKNOWN, "no answer", null, Map.of());
 
@@ -35,16 +36,17 @@ public final class FakeHomeLog implements HomeLog {
 
     public record Call(PublishRequest request, CompletableFuture<PublishResponse> answer) {}
 
-    @Override
-    public CompletableFuture<PublishResponse> publish(PublishRequest request) {
+    public NodeBatchSender sender(Timer timer) {
+        return new NodeBatchSender(
+                batch -> publish(batch.toRequest()).thenApply(PublishResponse::getResultsList),
+                () -> CompletableFuture.completedFuture(++producers),
+                timer);
+    }
+
+    private CompletableFuture<PublishResponse> publish(PublishRequest request) {
         Call call = new Call(request, new CompletableFuture<>());
         calls.add(call);
         return call.answer;
-    }
-
-    @Override
-    public CompletableFuture<Long> newProducerId() {
-        return CompletableFuture.completedFuture(++producers);
     }
 
     public void answerAll(SteppedTime time) {

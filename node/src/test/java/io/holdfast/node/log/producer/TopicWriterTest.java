@@ -51,8 +51,7 @@ class TopicWriterTest {
     }
 
     private TopicWriter writer() {
-        return new TopicWriter(
-                topic, new TopicWriter.Resources(id -> topic, new NodeBatchSender(log, time), LIMITS, time, time));
+        return new TopicWriter(topic, new TopicWriter.Resources(id -> topic, log.sender(time), LIMITS, time, time));
     }
 
     private void add(String subject, String value) {

@@ -16,7 +16,7 @@ public final class LiveRouter {
                 node,
                 bus,
                 rates,
-                new FakeHomeLog(),
+                new FakeHomeLog().sender(Timer.of(node.timer(), node.executor())),
                 () -> CompletableFuture.completedFuture(true),
                 Timer.of(node.timer(), node.executor()));
         router.serve(new FakeQueues());

@@ -106,7 +106,7 @@ final class RouterScene {
                         TestResponses.ample()),
                 bus,
                 new AccessGuard(access, state, time, never).rates(),
-                log,
+                log.sender(time),
                 () -> {
                     refreshes.add(new CompletableFuture<>());
                     return isCutOff

@@ -111,7 +111,7 @@ final class CopyRouter {
 
     private Made copy(BrokerMessage message, MessageRoute route) {
         long nowMs = System.currentTimeMillis();
-        Made made = new Made(RecordConversion.toLog(MessageRecords.toRecord(message), nowMs), new ArrayList<>());
+        Made made = new Made(MessageRecords.toRecord(message, nowMs), new ArrayList<>());
         add(made.copies, route.queues(), message, made.record, null, Duration.ZERO);
         if (!route.delayed().isEmpty()) {
             Delayed late = delayed(message, nowMs);
@@ -136,7 +136,7 @@ final class CopyRouter {
             throw Refusal.invalid("set " + DELAY + " to at most " + DELAY_MAX.toDays() + " days, in milliseconds");
         }
         BrokerMessage late = afterDelay(message, delayMs);
-        Record scheduled = MessageRecords.toRecord(late).toBuilder()
+        Record scheduled = RecordConversion.toApi(MessageRecords.toRecord(late, nowMs)).toBuilder()
                 .setDeliverAt(Headers.timestamp(nowMs + delayMs))
                 .build();
         return new Delayed(late, scheduled, Duration.ofMillis(delayMs));
