@@ -11,6 +11,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
+import io.holdfast.node.subject.router.BoundQueues.Routed;
 import io.holdfast.node.subject.router.SubjectDestinations.Destination;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
@@ -153,12 +154,12 @@ final class AwaitedMessages {
 
     /** Queues get a duplicate too, because the first attempt may have ended before they had the message. */
     private CompletableFuture<Void> deliver(LiveMessage live, boolean isDuplicate) {
-        boolean hasQueues = stores.hasQueues(live);
+        Routed routed = router.queues().route(live);
         if (!isDuplicate) {
-            router.bus.publish(live, sender, hasQueues);
+            router.bus.publish(live, sender, routed != null);
         }
-        return hasQueues
-                ? stores.toQueues(live).exceptionally(failure -> {
+        return routed != null
+                ? stores.toQueues(routed).exceptionally(failure -> {
                     throw Errors.refusal(failure).withUnknownOutcome();
                 })
                 : AT_ONCE;

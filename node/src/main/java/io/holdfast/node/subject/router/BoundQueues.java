@@ -12,8 +12,9 @@ public interface BoundQueues {
     /** In the metadata of a refusal that only the {@code x-overflow} of a queue has caused, as its user has asked. */
     String OVERFLOW = "overflow";
 
-    /** Whether a queue is bound for the message, by this node's metadata. */
-    boolean want(LiveMessage message);
+    /** Null if no queue is bound for the message, by this node's metadata. */
+    @Nullable
+    Routed route(LiveMessage message);
 
     Sender open();
 
@@ -23,10 +24,13 @@ public interface BoundQueues {
     /** Completes when the committed records of a partition are in their queues, as far as these have room. */
     CompletableFuture<Void> relayed(RequestContext context, GroupId partition);
 
+    /** A message and its queues. Only the broker looks into it. */
+    interface Routed {}
+
     /** Takes the messages of one publisher to their queues, in the order of the calls. */
     interface Sender {
         /** Completes when all queues have the message. After a refusal, some can have it. */
-        CompletableFuture<Void> send(LiveMessage message);
+        CompletableFuture<Void> send(Routed message);
 
         /** See {@link RouterSession#pause()}. */
         @Nullable

@@ -86,7 +86,7 @@ public final class DurableMessages {
                         live,
                         topic,
                         record,
-                        stores.hasQueues(live),
+                        router.queues().route(live),
                         result -> router.bus.publish(placed(live, topic, result), sender)));
         writes.await(stored);
         pauses.forMemory(writes.room());

@@ -11,6 +11,7 @@ import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
 import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.PausableSender;
+import io.holdfast.node.subject.router.BoundQueues.Routed;
 import io.holdfast.node.subject.router.SubjectDestinations.Destination;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
@@ -79,18 +80,30 @@ public final class RouterSession implements PausableSender, AutoCloseable {
                 ? message
                 : new LiveMessage(
                         subject, message.replyTo(), record, home == null ? null : home.getName(), Origin.PUBLISHER);
-        boolean hasQueues = stores.hasQueues(live);
-        boolean isDurable = home != null || hasQueues;
+        Routed routed = router.queues().route(live);
+        boolean isDurable = home != null || routed != null;
         if (isDurable || !subject.isInbox()) {
             CompletableFuture<Void> sure = isDurable ? router.recentMetadata.prove() : router.recentMetadata.ensure();
             if (!stores.isReady(sure) || !destinations.areCurrent()) {
                 storeWhenSure(live, sure, isDurable);
-            } else if (isDurable) {
-                report(subject, stores.toAll(live, home, stored, hasQueues, result -> {}));
+            } else if (routed != null) {
+                report(subject, stores.toAll(live, home, stored, routed, result -> {}));
+            } else if (home != null) {
+                storeInHome(home, subject, stored);
             }
         }
         pauses.count(destination.limited(), bytes);
-        router.bus.publish(live, this, hasQueues);
+        router.bus.publish(live, this, routed != null);
+    }
+
+    /** Most stored messages have no queues, and so need no futures. */
+    private void storeInHome(TopicRow home, Subject subject, LogRecord stored) {
+        writes.add(home, subject, stored, null, result -> {
+            if (result.hasError()) {
+                listener.notStored(subject, Errors.refusal(result.getError()));
+            }
+        });
+        pauses.forMemory(writes.room());
     }
 
     /** Live subscribers do not wait for this. The node may learn of a home or a queue meanwhile. */
@@ -102,7 +115,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
                     live,
                     home,
                     RecordSubjects.with(live.record(), subject, live.replyTo()),
-                    stores.hasQueues(live),
+                    router.queues().route(live),
                     result -> {});
         };
         try {

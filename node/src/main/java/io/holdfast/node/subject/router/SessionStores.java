@@ -5,6 +5,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.router.BoundQueues.Routed;
 import io.holdfast.record.LogRecord;
 import io.holdfast.v1.PublishResult;
 import java.util.concurrent.CompletableFuture;
@@ -57,10 +58,10 @@ final class SessionStores {
             LiveMessage message,
             @Nullable TopicRow topic,
             LogRecord stored,
-            boolean hasQueues,
+            @Nullable Routed routed,
             Consumer<PublishResult> inTopic) {
         if (topic == null) {
-            return hasQueues ? toQueues(message) : DONE;
+            return routed == null ? DONE : toQueues(routed);
         }
         CompletableFuture<PublishResult> result = new CompletableFuture<>();
         CompletableFuture<Void> done = result.thenAccept(known -> {
@@ -70,21 +71,15 @@ final class SessionStores {
             inTopic.accept(known);
         });
         writes.add(topic, message.subject(), stored, null, result::complete);
-        if (!hasQueues) {
+        if (routed == null) {
             return done;
         }
         // If both fail, the refusal of the topic counts: a caller may ignore that of a queue that overflows.
-        CompletableFuture<Void> queued = toQueues(message);
+        CompletableFuture<Void> queued = toQueues(routed);
         return queued.exceptionally(later -> null).thenCompose(ok -> done).thenCompose(ok -> queued);
     }
 
-    /** @throws Refusal if the node has not started its broker yet */
-    boolean hasQueues(LiveMessage message) {
-        return router.queues().want(message);
-    }
-
-    /** For a message that {@link #hasQueues}. */
-    CompletableFuture<Void> toQueues(LiveMessage message) {
+    CompletableFuture<Void> toQueues(Routed message) {
         hasSender = true;
         return sender.get().send(message);
     }

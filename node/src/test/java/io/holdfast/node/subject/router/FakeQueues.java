@@ -16,8 +16,8 @@ final class FakeQueues implements BoundQueues, BoundQueues.Sender {
     final List<CompletableFuture<Void>> sent = new ArrayList<>();
 
     @Override
-    public boolean want(LiveMessage message) {
-        return subjects.contains(message.subject().toString());
+    public Routed route(LiveMessage message) {
+        return subjects.contains(message.subject().toString()) ? new Routed() {} : null;
     }
 
     @Override
@@ -26,7 +26,7 @@ final class FakeQueues implements BoundQueues, BoundQueues.Sender {
     }
 
     @Override
-    public CompletableFuture<Void> send(LiveMessage message) {
+    public CompletableFuture<Void> send(Routed message) {
         sent.add(new CompletableFuture<>());
         return sent.get(sent.size() - 1);
     }

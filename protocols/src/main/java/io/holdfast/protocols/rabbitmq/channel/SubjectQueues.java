@@ -9,7 +9,6 @@ import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.BoundQueues;
 import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.v1.ErrorReason;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +27,8 @@ final class SubjectQueues implements BoundQueues {
     }
 
     @Override
-    public boolean want(LiveMessage message) {
-        return routes.hasQueues(message);
+    public @Nullable Routed route(LiveMessage message) {
+        return routes.route(message);
     }
 
     @Override
@@ -52,17 +51,18 @@ final class SubjectQueues implements BoundQueues {
         private final CopySender courier = parts.newCourier(parts.node()::ownRequest);
 
         @Override
-        public CompletableFuture<Void> send(LiveMessage message) {
+        public CompletableFuture<Void> send(Routed routed) {
+            SubjectRoutes.Match match = (SubjectRoutes.Match) routed;
 
             List<MessageCopy> copies;
             try {
-                copies = new ArrayList<>(routes.copies(message));
+                copies = routes.copies(match);
             } catch (Refusal invalid) {
                 return CompletableFuture.failedFuture(invalid);
             }
             Limits limits = parts.node().config().limits();
             boolean isTooLarge = copies.removeIf(copy -> copy instanceof MessageCopy.Logged logged
-                    && message.record().sizeInBytes()
+                    && match.live().record().sizeInBytes()
                             > logged.bytesMax(parts.node().state().image(), limits));
             return courier.send(line, copies)
                     .thenAccept(known -> check(isTooLarge ? known.and(PublishOutcome.UNFIT) : known));

@@ -11,6 +11,7 @@ import io.holdfast.node.message.TypedValues;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.router.BoundQueues;
 import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.record.DeclaredNames;
@@ -32,6 +33,10 @@ final class SubjectRoutes {
 
     private record Known(MetadataImage image, boolean hasBindings) {}
 
+    /** @param message null if the search did not need it */
+    record Match(
+            LiveMessage live, MessageRoute route, @Nullable BrokerMessage message) implements BoundQueues.Routed {}
+
     SubjectRoutes(ClusterState state, CopyRouter copies, boolean isSecured) {
         this.state = state;
         this.copies = copies;
@@ -51,32 +56,32 @@ final class SubjectRoutes {
         return now.hasBindings;
     }
 
-    boolean hasQueues(LiveMessage live) {
-        return route(live) != null;
-    }
-
     /**
      * Leaves out the home, which has the message already, and can be the topic of a queue.
      *
      * @throws Refusal if the message is invalid for queues
      */
     List<MessageCopy> copies(LiveMessage live) {
-        MessageRoute route = route(live);
-        if (route == null) {
-            return List.of();
-        }
-        BrokerMessage message = message(live);
+        Match match = route(live);
+        return match == null ? List.of() : copies(match);
+    }
+
+    /** The caller may change the list. */
+    List<MessageCopy> copies(Match match) {
+        LiveMessage live = match.live;
+        BrokerMessage message = match.message == null ? message(live) : match.message;
         if (isSecured && live.origin() != LiveMessage.Origin.PUBLISHER) { // the log does not say who has written it
             message = message.withProperties(message.properties().with(MessageProperty.USER_ID, null));
         }
-        List<MessageCopy> made = copies.make(message, route).copies();
+        List<MessageCopy> made = copies.make(message, match.route).copies();
         made.removeIf(copy -> copy instanceof MessageCopy.Logged logged
                 && logged.topic().getName().equals(live.home()));
         return made;
     }
 
     /** Null if it has no queue. A binding can name the subject with or without its codes. */
-    private @Nullable MessageRoute route(LiveMessage live) {
+    @Nullable
+    Match route(LiveMessage live) {
         if (!hasBindings()
                 || live.subject().isInbox()
                 || (live.origin() == LiveMessage.Origin.LOG && SubjectCopies.wasDelayed(live.record()))) {
@@ -84,12 +89,13 @@ final class SubjectRoutes {
         }
         String subject = live.subject().toString();
         String key = RoutingKeySubjects.key(live.subject());
+        BrokerMessage message = live.record().headers().isEmpty() ? null : message(live);
         MessageRoute route = copies.route(
                 DeclaredNames.ROOT,
                 ExchangeAccess.SUBJECTS,
                 key.equals(subject) ? List.of(key) : List.of(key, subject),
-                live.record().headers().isEmpty() ? Map.of() : message(live).headers());
-        return route.queues().isEmpty() && route.delayed().isEmpty() ? null : route;
+                message == null ? Map.of() : message.headers());
+        return route.queues().isEmpty() && route.delayed().isEmpty() ? null : new Match(live, route, message);
     }
 
     /** A key that is too long for AMQP is cut, and a header has the whole subject. */

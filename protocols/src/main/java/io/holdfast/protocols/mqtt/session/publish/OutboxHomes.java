@@ -17,6 +17,7 @@ import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
 import io.holdfast.node.subject.live.RecordLocation;
+import io.holdfast.node.subject.router.BoundQueues.Routed;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages.Turn;
 import io.holdfast.protocols.mqtt.session.client.Publication;
 import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
@@ -106,9 +107,10 @@ public final class OutboxHomes implements MessageHomes {
                 Origin.PUBLISHER);
         CompletableFuture<Void> delivered = deliver(live, at);
         boolean isRelayed = at != null && node.state().image().supports(FeatureLevel.THIRD);
-        return isRelayed || !publishing.queues().want(live)
+        Routed routed = isRelayed ? null : publishing.queues().route(live);
+        return routed == null
                 ? delivered
-                : CompletableFuture.allOf(delivered, publishing.queues().open().send(live));
+                : CompletableFuture.allOf(delivered, publishing.queues().open().send(routed));
     }
 
     /** It waits for the other nodes, because the client's next message can reach them by another link. */
