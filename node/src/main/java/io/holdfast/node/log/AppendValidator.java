@@ -1,6 +1,5 @@
 package io.holdfast.node.log;
 
-import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -78,26 +77,10 @@ public final class AppendValidator {
         return limits;
     }
 
-    /**
-     * Appends a batch to a partition that this node leads. Completes with a {@link Refusal} if it does not lead.
-     *
-     * @param parts returned by {@link #accept}, or a batch that was created on this node
-     */
-    CompletableFuture<AppendResult> append(
-            GroupId group, List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {
-        if (sequence != null
-                && sequence.getProducerId() >= ProducerIdSpace.DEAD_LETTERS_FROM
-                && sequence.getProducerId() < ProducerIdSpace.OUTBOXES_FROM) {
-            return CompletableFuture.failedFuture(Refusal.invalid(
-                    "open a producer: ids from " + ProducerIdSpace.DEAD_LETTERS_FROM + " on are reserved"));
-        }
-        return store(group, parts, sequence, terms);
-    }
-
     /** Like {@link #append}, for batches whose producer is a node. */
     public CompletableFuture<AppendResult> appendOwn(GroupId group, ByteBuffer bytes, Sequence sequence) {
         try {
-            return store(group, List.of(check.acceptStored(state.image(), bytes)), sequence, Terms.NONE);
+            return append(group, List.of(check.acceptStored(state.image(), bytes)), sequence, Terms.NONE);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -106,14 +89,19 @@ public final class AppendValidator {
     /** Appends a copy of a dead-lettered record. If the dead letter was already redriven, the result is a duplicate. */
     public CompletableFuture<AppendResult> appendCopy(GroupId group, ByteBuffer bytes, Redriven letter) {
         try {
-            return store(
+            return append(
                     group, List.of(check.acceptStored(state.image(), bytes)), null, Terms.NONE.withRedriven(letter));
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private CompletableFuture<AppendResult> store(
+    /**
+     * Appends a batch to a partition that this node leads. Completes with a {@link Refusal} if it does not lead.
+     *
+     * @param parts returned by {@link #accept}, or a batch that was created on this node
+     */
+    CompletableFuture<AppendResult> append(
             GroupId group, List<RecordBatch> parts, @Nullable Sequence sequence, Terms terms) {
         long started = System.nanoTime();
         int records = sum(parts, RecordBatch::recordCount);
@@ -135,16 +123,19 @@ public final class AppendValidator {
         } catch (Refusal e) {
             result = CompletableFuture.failedFuture(e);
         }
+        CompletableFuture<AppendResult> answer = new CompletableFuture<>();
         result.whenComplete((stored, failure) -> {
             if (failure == null) {
                 metrics.appendRecords.mark(records);
                 metrics.appendBytes.mark(size);
                 metrics.appendLatency.update(System.nanoTime() - started, TimeUnit.NANOSECONDS);
+                closing.confirm(group, stored, answer);
             } else {
                 metrics.refused(Errors.refusal(failure).reason());
+                answer.completeExceptionally(failure);
             }
         });
-        return result.thenCompose(stored -> closing.confirm(group, stored));
+        return answer;
     }
 
     private static int sum(List<RecordBatch> parts, ToIntFunction<RecordBatch> amount) {

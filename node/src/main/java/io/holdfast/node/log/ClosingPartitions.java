@@ -6,6 +6,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.Errors;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -45,19 +46,20 @@ public final class ClosingPartitions {
         return () -> own.complete(null);
     }
 
-    /** The result of an append that is stored, when no hold is left. It fails with TOPIC_DELETED if the topic has gone. */
-    <T> CompletableFuture<T> confirm(GroupId partition, T result) {
+    /** Answers an append that is stored, when no hold is left. The answer is TOPIC_DELETED if the topic has gone. */
+    <T> void confirm(GroupId partition, T result, CompletableFuture<T> answer) {
         CompletableFuture<Void> hold = holds.get(partition);
         if (hold != null && !hold.isDone()) {
             // Not on the thread that announces the metadata.
-            return hold.thenComposeAsync(ended -> confirm(partition, result));
+            hold.thenRunAsync(() -> confirm(partition, result, answer));
+            return;
         }
         try {
             checkNotSealed(partition);
             state.checkNotDeleted(partition);
-            return CompletableFuture.completedFuture(result);
-        } catch (Refusal deleted) { // a reader can have got the records
-            return CompletableFuture.failedFuture(deleted.withUnknownOutcome());
+            answer.complete(result);
+        } catch (RuntimeException e) { // a reader can have got the records
+            answer.completeExceptionally(Errors.refusal(e).withUnknownOutcome());
         }
     }
 
@@ -65,8 +67,8 @@ public final class ClosingPartitions {
     private void checkNotSealed(GroupId partition) {
         MetadataImage image = state.image();
         PartitionReplica replica = state.replica(partition);
-        GroupRow sealed =
-                replica == null ? null : image.groups().get(replica.queues().sealedGroupId());
+        long sealedId = replica == null ? 0 : replica.queues().sealedGroupId();
+        GroupRow sealed = sealedId == 0 ? null : image.groups().get(sealedId);
         DeclaredQueue queue = sealed == null ? null : image.namespaces().queueOf(sealed);
         if (queue != null && queue.getLogged().getOwnsTopic()) {
             throw Refusal.of(

@@ -39,14 +39,15 @@ final class ProducerAccess {
      */
     long check(RequestContext context, @Nullable Sequence sequence) {
         Principal principal = context.principal();
-        if (sequence != null && sequence.getProducerId() >= ProducerIdSpace.OUTBOXES_FROM && !principal.isNode()) {
+        long id = sequence == null ? 0 : sequence.getProducerId();
+        boolean isOutbox = id >= ProducerIdSpace.OUTBOXES_FROM && principal.isNode();
+        if (id >= ProducerIdSpace.DEAD_LETTERS_FROM && !isOutbox) {
             throw Refusal.invalid(
                     "open a producer: ids from " + ProducerIdSpace.DEAD_LETTERS_FROM + " on are reserved");
         }
         if (sequence == null || !access.isEnforced()) {
             return 0;
         }
-        long id = sequence.getProducerId();
         if (id < ProducerIdSpace.NAMED_FROM) {
             return principal.isNode()
                     ? NODES
