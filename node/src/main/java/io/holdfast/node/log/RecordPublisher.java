@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes single records: chooses their partitions, forwards them to the leaders, and creates batches for partitions that this node
- * leads. Any thread.
+ * leads. It encodes the node's own records before it forwards them. Any thread.
  */
 public final class RecordPublisher {
     /** Delay before a retry after keys have moved to another partition. */
