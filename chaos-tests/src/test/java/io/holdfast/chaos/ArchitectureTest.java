@@ -119,6 +119,7 @@ class ArchitectureTest {
             "io.holdfast.node.gateway",
             "io.holdfast.node.log",
             "io.holdfast.node.log.follow",
+            "io.holdfast.node.log.producer.TransactionSender",
             "io.holdfast.node.message",
             "io.holdfast.node.metadata",
             "io.holdfast.node.peer",
