@@ -1,0 +1,167 @@
+#!/bin/sh
+# Runs the tests that are too long for CI, and prints a table. Fails unless each chosen step has passed.
+#
+#   chaos-tests/long-tests.sh list             # the steps, their results, and what they lack
+#   chaos-tests/long-tests.sh run              # all steps that have not passed; about half a day on an idle machine
+#   chaos-tests/long-tests.sh run nats fuzz    # the same for some steps
+#
+# Results and logs are in a folder of chaos-runs. They count only for the same commit with the same uncommitted changes.
+# The variable SOURCES names the folder with the sources of public suites. Default: chaos-runs/sources.
+set -eu
+root=$(cd "$(dirname "$0")/.." && pwd)
+sources=${SOURCES:-$root/chaos-runs/sources}
+case $sources in /*) ;; *) sources=$PWD/$sources ;; esac
+cd "$root"
+# These would choose another server, another engine or fewer tests.
+unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
+
+steps="amqp mqtt stomp nats librdkafka kafka fuzz docker long-forms soak-ratis soak-shared"
+changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
+results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
+
+# Sets "about" to a description of the step, and "lacks" to what this machine lacks for it.
+describe() {
+  lacks=
+  case $1 in
+    amqp)
+      about="the tests of amqp091-go"
+      need_source golang-github-rabbitmq-amqp091-go 1.5.0
+      need "the package golang-go" command -v go
+      need "the package golang-uber-goleak-dev" test -d /usr/share/gocode/src/go.uber.org/goleak ;;
+    mqtt)
+      about="the tests of Mosquitto"
+      need_source mosquitto 2.0.11
+      need "the package python3" command -v python3 ;;
+    stomp)
+      about="the tests of ruby-stomp"
+      need_source ruby-stomp 1.4.10
+      need "the packages ruby and ruby-test-unit" ruby -e 'gem "test-unit"' ;;
+    nats) about="the tests of jnats" ;;
+    librdkafka)
+      about="the tests of librdkafka"
+      need_source librdkafka 2.0.2
+      need "the package g++" command -v g++
+      need "the package make" command -v make
+      need "the packages libssl-dev and zlib1g-dev" ls /usr/include/openssl/ssl.h /usr/include/zlib.h ;;
+    kafka) about="Kafka's tests of clients, Streams and Connect" ;;
+    fuzz) about="Jazzer on the parsers" ;;
+    docker)
+      about="the image, with the test library"
+      need "a Docker engine" command -v docker ;;
+    long-forms) about="all tests, with the profile slow" ;;
+    soak-*) about="each chaos scenario for 5 minutes" ;;
+  esac
+}
+
+# need WHAT COMMAND...: the machine lacks WHAT if the command fails.
+need() {
+  what=$1
+  shift
+  "$@" > /dev/null 2>&1 || lacks="${lacks:+$lacks; }$what"
+}
+
+need_source() {
+  source=$sources/$1-$2
+  need "the folder $source, from 'apt-get source $1' on Debian 12" test -d "$source"
+}
+
+# Runs the step that was described last. Writes what it has skipped to the file $skipped.
+execute() {
+  case $1 in
+    amqp | mqtt | stomp) "chaos-tests/compat/$1/suite.sh" "$source" ;;
+    nats | kafka) "chaos-tests/compat/$1/suite.sh" ;;
+    librdkafka) chaos-tests/compat/kafka/librdkafka.sh "$source" ;;
+    fuzz) ./mvnw -pl protocols -am -Pfuzz test -DskipTests ;;
+    docker)
+      deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \
+        -Dtest=HoldfastContainerTest -Dsurefire.failIfNoSpecifiedTests=false ;;
+    long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
+    soak-*) soak "${1#soak-}" ;;
+  esac
+}
+
+maven_tests() {
+  find . -path '*/target/*-reports/TEST-*.xml' -delete
+  ./mvnw "$@" || return 1
+  reports=$(find . -path '*/target/*-reports/TEST-*.xml')
+  [ -n "$reports" ] || return 1
+  echo "$reports" | xargs grep --no-filename --before-context=1 '^ *<skipped' > "$skipped" || true
+}
+
+# Takes hours, so it keeps the result of each scenario.
+soak() {
+  scenarios=$(./holdfast chaos list | sed -n 's/^\([a-z][^ ]*\) .*/\1/p')
+  [ -n "$scenarios" ] || return 1
+  status=0
+  for scenario in $scenarios; do
+    outcome=$results/soak-$1/$scenario.txt
+    if ! grep -qs "^$scenario  *passed " "$outcome"; then
+      mkdir -p "$results/soak-$1"
+      HOLDFAST_PARTITIONS_ENGINE=$1 ./holdfast chaos run --scenario "$scenario" --minutes 5 \
+        --out "$(mktemp -d "$results/soak-$1/$scenario-XXXXXX")" > "$outcome"
+      cat "$outcome"
+      grep -q "^$scenario  *passed " "$outcome" || grep "^$scenario  *skipped " "$outcome" >> "$skipped" || status=1
+    fi
+  done
+  return $status
+}
+
+result() {
+  cat "$results/$1.result" 2> /dev/null || echo "not run"
+}
+
+run() {
+  describe "$1"
+  if [ "$(result "$1")" = passed ] || [ -n "$lacks" ]; then
+    return 0
+  fi
+  echo "$1 runs, and logs to $results/$1.log"
+  mkdir -p "$results"
+  skipped=$results/$1.skipped
+  rm -f "$skipped"
+  echo unfinished > "$results/$1.result"
+  if ! execute "$1" < /dev/null >> "$results/$1.log" 2>&1; then
+    verdict=FAILED
+  elif [ -s "$skipped" ]; then
+    verdict=incomplete
+  else
+    verdict=passed
+  fi
+  echo $verdict > "$results/$1.result"
+}
+
+table() {
+  printf '%-12s %-11s %s\n' step result tests
+  for step in $steps; do
+    describe "$step"
+    case $(result "$step") in
+      passed) lacks= ;;
+      incomplete) about="$about. $results/$step.skipped says what was skipped, and why" ;;
+      FAILED | unfinished) about="$about. See $results/$step.log" ;;
+    esac
+    printf '%-12s %-11s %s\n' "$step" "$(result "$step")" "$about${lacks:+. Lacks $lacks}"
+  done
+}
+
+usage() {
+  echo "usage: $0 list | run [STEP...]. The steps are: $steps" >&2
+  exit 2
+}
+
+case ${1:-} in
+  list) table; exit ;;
+  run) shift ;;
+  *) usage ;;
+esac
+chosen=${*:-$steps}
+for step in $chosen; do
+  case " $steps " in *" $step "*) ;; *) usage ;; esac
+done
+trap 'exit 130' INT TERM
+failed=0
+for step in $chosen; do
+  run "$step"
+  [ "$(result "$step")" = passed ] || failed=1
+done
+table
+exit $failed

@@ -1,0 +1,129 @@
+package io.holdfast.chaos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code long-tests.sh} in a repository in which stubs take the place of the suites, Maven and Holdfast. */
+class LongTestsScriptTest {
+    private static final String SCRIPT = "chaos-tests/long-tests.sh";
+    private static final String NATS = "chaos-tests/compat/nats/suite.sh";
+    private static final String KAFKA = "chaos-tests/compat/kafka/suite.sh";
+    private static final String COMMIT =
+            "git -c user.name=test -c user.email=test@example.com commit --allow-empty -m next";
+
+    @TempDir
+    Path root;
+
+    @BeforeEach
+    void createRepository() throws Exception {
+        stub(SCRIPT, Files.readString(Path.of("long-tests.sh")));
+        stub(NATS, "echo nats >> calls");
+        Files.writeString(root.resolve(".gitignore"), "chaos-runs\ntarget\ncalls\nmended\n");
+        shell(0, "git init && git add . && " + COMMIT);
+    }
+
+    @Test
+    void shouldGoOnAfterAFailureAndRepeatOnlyWhatHasNotPassed() throws Exception {
+        stub(KAFKA, "echo kafka >> calls; test -e mended");
+
+        assertThat(run(1, "kafka nats")).contains("kafka FAILED", "nats passed", "fuzz not run");
+        Files.createFile(root.resolve("mended"));
+
+        assertThat(run(0, "kafka nats")).contains("kafka passed", "nats passed", "fuzz not run");
+        assertThat(calls()).containsExactly("kafka", "nats", "kafka");
+    }
+
+    @Test
+    void shouldCountResultsOnlyForTheSameSources() throws Exception {
+        for (String change : List.of(COMMIT, "echo other >> .gitignore", "touch New.java")) {
+            run(0, "nats");
+
+            shell(0, change);
+
+            assertThat(shell(0, SCRIPT + " list")).contains("nats not run");
+        }
+    }
+
+    @Test
+    void shouldNotPassAStepThatCannotRun() throws Exception {
+        assertThat(run(1, "mqtt")).containsPattern("mqtt not run .*Lacks .*apt-get source mosquitto");
+        assertThat(run(2, "nats mqqt")).contains("usage");
+        assertThat(root.resolve("calls")).doesNotExist();
+    }
+
+    @Test
+    void shouldNotPassAnInterruptedStep() throws Exception {
+        stub(KAFKA, "kill $PPID");
+
+        run(130, "kafka nats");
+
+        assertThat(shell(0, SCRIPT + " list")).contains("kafka unfinished", "nats not run");
+    }
+
+    @Test
+    void shouldPassABuildOnlyIfItRanTestsAndSkippedNone() throws Exception {
+        String report = " > target/surefire-reports/TEST-A.xml";
+        Files.createDirectories(root.resolve("target/surefire-reports"));
+
+        stub("mvnw", "echo '<skipped/>'" + report);
+        assertThat(run(1, "long-forms")).contains("long-forms incomplete");
+        stub("mvnw", "echo '<testcase/>'" + report);
+        assertThat(run(0, "long-forms")).contains("long-forms passed");
+        stub("mvnw", "true");
+        assertThat(run(1, "long-forms")).contains("long-forms FAILED");
+    }
+
+    @Test
+    void shouldContinueTheSoakWithTheScenariosThatHaveNotPassed() throws Exception {
+        stub("holdfast", """
+                if [ $2 = list ]; then printf '%s about\\n  needs: nothing\\n' kill pause power; exit; fi
+                echo $HOLDFAST_PARTITIONS_ENGINE $4 >> calls
+                case $4 in
+                  kill) test -e mended && echo 'kill   passed 300' ;;
+                  pause) echo 'pause  passed 300' ;;
+                  power) echo 'power  skipped the environment cannot' ;;
+                esac
+                """);
+
+        assertThat(run(1, "soak-shared")).contains("soak-shared FAILED");
+        Files.createFile(root.resolve("mended"));
+
+        assertThat(run(1, "soak-shared")).contains("soak-shared incomplete", "soak-ratis not run");
+        assertThat(calls())
+                .containsExactly("shared kill", "shared pause", "shared power", "shared kill", "shared power");
+    }
+
+    private void stub(String name, String commands) throws IOException {
+        Path file = root.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + commands + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+    }
+
+    private List<String> calls() throws IOException {
+        return Files.readAllLines(root.resolve("calls"));
+    }
+
+    private String run(int exitCode, String steps) throws Exception {
+        return shell(exitCode, SCRIPT + " run " + steps);
+    }
+
+    /** Returns the output, without the padding of the table. */
+    private String shell(int exitCode, String command) throws Exception {
+        ProcessBuilder builder =
+                new ProcessBuilder("sh", "-c", command).directory(root.toFile()).redirectErrorStream(true);
+        builder.environment().keySet().retainAll(List.of("PATH")); // no settings of git
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as("exit code after %s", output).isEqualTo(exitCode);
+        return output.replaceAll(" +", " ");
+    }
+}
