@@ -13,6 +13,8 @@
   <logger name="org.apache.ratis.server.RaftServer$Division" level="${holdfast.log.raft:-OFF}"/>
   <logger name="org.apache.ratis.server.impl.LeaderElection" level="${holdfast.log.raft:-ERROR}"/>
   <logger name="org.apache.ratis.server.leader" level="${holdfast.log.raft:-ERROR}"/>
+  <!-- Its only warning says that the chosen successor did not answer, as when both nodes stop. The transfer then fails, and reports that. -->
+  <logger name="org.apache.ratis.server.impl.TransferLeadership" level="${holdfast.log.raft:-ERROR}"/>
   <logger name="io.grpc.netty" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <!-- Warns in containers without a network card, and does well without. -->

@@ -1,6 +1,8 @@
 package io.holdfast.consensus;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -8,7 +10,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Makes pools of threads, and passes tasks to pools that may have stopped. */
+/** Makes pools of threads, prepares event loops for their stop, and passes tasks to pools that may have stopped. */
 public final class ThreadPools {
     private static final int IDLE_SECONDS = 30;
 
@@ -34,6 +36,14 @@ public final class ThreadPools {
             return true;
         } catch (RejectedExecutionException stopped) {
             return false;
+        }
+    }
+
+    /** Closes a port, and lets its loops register the connections that it has accepted. A loop that shuts down logs each as a failure. */
+    public static void stopAccepting(Channel port, EventLoopGroup loops) {
+        if (port.isOpen()) {
+            port.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+            loops.forEach(loop -> loop.submit(() -> {}).awaitUninterruptibly(1, TimeUnit.SECONDS));
         }
     }
 }

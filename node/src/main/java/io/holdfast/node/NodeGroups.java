@@ -133,6 +133,7 @@ final class NodeGroups {
                 config.hibernateAfter());
         events.deliverTo(hibernation);
         replicas = hibernation.replicas();
+        steps.started("replicas", replicas::stop);
         MetadataFollower follower = new MetadataFollower(
                 metadata, config.initialNodes().keySet(), addresses, base.channels, threads.requests, threads.timer);
         metadataClient = new MetadataClient(metadata, follower, state, base.channels, threads.timer);

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.ConnectionMemory;
@@ -95,7 +96,7 @@ public final class GatewayPort implements Closeable {
 
     @Override
     public void close() {
-        listening.close();
+        ThreadPools.stopAccepting(listening, loops);
         // A loop that shuts down closes its connections before it runs its tasks, and these have the last words for the
         // clients.
         accepted.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -56,6 +57,8 @@ public final class LocalReplicas {
 
     /** The recovery for which a replica is sealed; see {@link ReplicaRecoveries}. Changed under the replica's monitor. */
     private final Map<GroupId, Long> recoverySeals = new ConcurrentHashMap<>();
+
+    private volatile boolean isStopping;
 
     /**
      * @param activator activates hibernated replicas; may be called as soon as a replica is added
@@ -180,7 +183,7 @@ public final class LocalReplicas {
     /**
      * Opens a replica if it is closed.
      *
-     * @throws Refusal if it is sealed, or too many are open
+     * @throws Refusal if it is sealed, too many are open, or the node stops
      */
     void open(PartitionReplica replica, boolean forPeer) throws IOException {
         if (seals.containsKey(replica.group().group())) {
@@ -204,7 +207,13 @@ public final class LocalReplicas {
                             + " open partitions",
                     RETRY_AFTER);
         }
-        open(replica);
+        synchronized (replica) {
+            if (isStopping) {
+                throw Refusal.later(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE, "use another node: this one stops", RETRY_AFTER);
+            }
+            open(replica);
+        }
     }
 
     private void open(PartitionReplica replica) throws IOException {
@@ -220,8 +229,12 @@ public final class LocalReplicas {
             if (failed != null && System.nanoTime() - failed < RETRY_OPEN_NANOS) {
                 throw new IOException(state.damaged().here().getOrDefault(group, "the last attempt failed"));
             }
+            MetadataImage image = state.image();
+            if (identity.replica(group) == null && image.topic(group.topicId()) == null) {
+                throw new IOException("this node does not know its topic"); // it was just deleted, which is no damage
+            }
             try {
-                ReplicaRow row = rowToOpenWith(group, engineOf(replica));
+                ReplicaRow row = rowToOpenWith(image, group, engineOf(replica));
                 partitions.open(replica, peers(row.getPeersList()));
                 state.opened(replica);
                 if (!row.getOpened()) {
@@ -244,10 +257,12 @@ public final class LocalReplicas {
      * The peers with which to open the replica. They are stored, so that a restart uses the same ones. The row no longer marks the replica
      * as hibernated.
      */
-    private ReplicaRow rowToOpenWith(GroupId group, PartitionEngine engine) throws IOException {
+    private ReplicaRow rowToOpenWith(MetadataImage image, GroupId group, PartitionEngine engine) throws IOException {
         ReplicaRow row = identity.replica(group);
         if (row == null) {
-            row = hosts.withEngine(NodeIdentity.unopenedReplica(openingPeers(group)), engine);
+            TopicRow topic = Objects.requireNonNull(image.topic(group.topicId()));
+            List<Peer> peers = image.openingPeers(topic, group.partition(), self());
+            row = hosts.withEngine(NodeIdentity.unopenedReplica(peers), engine);
             identity.storeReplica(group, row);
         } else if (row.getOpened() && !hosts.use(group, engine).exists(group)) {
             throw new IOException("its Raft log and votes are missing");
@@ -256,15 +271,6 @@ public final class LocalReplicas {
             identity.storeReplica(group, row);
         }
         return row;
-    }
-
-    private List<Peer> openingPeers(GroupId group) throws IOException {
-        MetadataImage image = state.image();
-        TopicRow topic = image.topic(group.topicId());
-        if (topic == null) {
-            throw new IOException("this node does not know its topic");
-        }
-        return image.openingPeers(topic, group.partition(), self());
     }
 
     /** Hibernates a replica that has applied all entries. */
@@ -276,6 +282,9 @@ public final class LocalReplicas {
     void hibernate(PartitionReplica replica, long sealedFor) throws IOException {
         GroupId group = replica.group().group();
         synchronized (replica) {
+            if (isStopping) {
+                throw new IOException("the node stops");
+            }
             ClosedState closedState;
             try {
                 closedState = partitions.hibernate(replica);
@@ -310,7 +319,7 @@ public final class LocalReplicas {
      */
     public void retire(PartitionReplica replica, BooleanSupplier isUnwanted) {
         synchronized (replica) {
-            if (state.replica(replica.group().group()) != replica) {
+            if (isStopping || state.replica(replica.group().group()) != replica) {
                 return;
             }
             boolean wasOpen = replica.isOpen();
@@ -336,7 +345,7 @@ public final class LocalReplicas {
     /** Opens a replica again that Ratis has closed, but that the metadata still assigns to this node. Its group may add it again. */
     public void revive(PartitionReplica replica) {
         synchronized (replica) {
-            if (state.replica(replica.group().group()) != replica || !replica.hasStopped()) {
+            if (isStopping || state.replica(replica.group().group()) != replica || !replica.hasStopped()) {
                 return;
             }
             try {
@@ -404,6 +413,16 @@ public final class LocalReplicas {
                 LOG.info("deleted the replica of {}{}", group, damaged ? ", and kept its damaged files" : "");
             } catch (IOException e) {
                 LOG.warn("could not completely delete {}: {}", group, e.getMessage());
+            }
+        }
+    }
+
+    /** Activates and closes no further replica, and waits for those that have begun. They need the engines, which close next. */
+    public void stop() {
+        isStopping = true;
+        for (PartitionReplica replica : state.replicas().values()) {
+            synchronized (replica) {
+                // A thread that takes the monitor later sees the flag.
             }
         }
     }

@@ -1,7 +1,9 @@
 package io.holdfast.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryShare;
@@ -26,6 +28,7 @@ import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.storage.state.StateTables;
+import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,5 +152,29 @@ class LocalReplicasTest {
         assertThat(state.replica(busy).isHibernated())
                 .as("it may lack what it has acknowledged")
                 .isFalse();
+    }
+
+    @Test
+    void shouldReportNoDamageIfAReplicaIsActivatedWhileTheNodeStops() throws IOException {
+        GroupId group = partition(0, ReplicaRow.newBuilder().setOpened(true).build(), 0);
+        replicas.restore();
+
+        replicas.stop();
+
+        assertThatThrownBy(() -> replicas.open(state.replica(group), true))
+                .isInstanceOfSatisfying(
+                        Refusal.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE));
+        assertThat(state.damaged().here()).isEmpty();
+    }
+
+    @Test
+    void shouldReportNoDamageIfATopicIsDeletedBeforeItsFirstActivation() throws IOException {
+        GroupId group = partition(0, ReplicaRow.newBuilder().setOpened(true).build(), 0);
+        replicas.restore();
+        identity.deleteReplica(group); // a replica that was never opened has no row
+
+        assertThatThrownBy(() -> replicas.open(state.replica(group), true)).hasMessageContaining("its topic");
+
+        assertThat(state.damaged().here()).isEmpty();
     }
 }

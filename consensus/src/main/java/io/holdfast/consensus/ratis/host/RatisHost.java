@@ -300,6 +300,7 @@ public final class RatisHost implements GroupHost, Closeable {
         try {
             for (RaftServer server : servers) {
                 for (RaftGroupId group : server.getGroupIds()) {
+                    accepted.remove(RatisIds.group(group));
                     LogEviction.end(server, group);
                 }
                 server.close();

@@ -23,6 +23,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
@@ -221,13 +222,21 @@ final class PipelinedAppender extends LogAppenderBase {
                 step();
             } catch (IOException | RuntimeException | OutOfMemoryError e) { // also if buffers or threads are short
                 if (isRunning()) { // otherwise the leader lost its leadership during the step
-                    LOG.warn("{}: {}", this, e.toString(), e);
+                    if (!isPurged(e)) {
+                        LOG.warn("{}: {}", this, e.toString(), e);
+                    }
                     withdrawIfDamaged(e);
                     failed();
                 }
             }
             done = wanted.addAndGet(-done);
         } while (done != 0);
+    }
+
+    /** Whether the log was shortened during the step. The next step lets the follower copy a checkpoint. */
+    private boolean isPurged(Throwable failure) {
+        return failure instanceof RaftLogIOException
+                && getFollower().getNextIndex() < getRaftLog().getStartIndex();
     }
 
     /** Ratis reads older entries from its files for a follower. If they are damaged, the follower needs another leader. */

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.ThreadPools;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -208,7 +209,7 @@ public final class RaftTransport implements RaftServerRpc {
     public void stop() {
         Channel bound = listening;
         if (bound != null) {
-            bound.close();
+            ThreadPools.stopAccepting(bound, threads.in);
         }
         links.close();
         threads.stop();

@@ -1,6 +1,8 @@
 package io.holdfast.consensus.ratis.host;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
@@ -9,8 +11,11 @@ import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.ratis.RaftTrio;
+import io.holdfast.consensus.ratis.RatisIds;
+import io.holdfast.consensus.ratis.RawCall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +101,42 @@ class RatisHostTest {
         assertThatThrownBy(() -> host.closed(GroupId.ofPartition(1, 1), ClosedState.neverOpened(peers))
                         .open(peers, new Forgetful(null)))
                 .isInstanceOf(IOException.class);
+    }
+
+    /** Ratis would log an error for each heartbeat of a leader. */
+    @Test
+    void shouldKeepRequestsFromRatisWhileItCloses() throws Exception {
+        int port = RaftTrio.freePort();
+        Peer self = new Peer(1, "i", "127.0.0.1:" + port);
+        byte[] vote = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(RatisIds.of(self).toByteString())
+                        .setReplyId(RatisIds.of(self).toByteString())
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                                .setId(RatisIds.of(GroupId.METADATA).toByteString())))
+                .build()
+                .toByteArray();
+        CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+
+        try (RatisHost host = new RatisHost(
+                self, "127.0.0.1", port, folder, RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000))) {
+            host.start();
+            host.closed(GroupId.METADATA, ClosedState.neverOpened(List.of(self)))
+                    .open(List.of(self), new Forgetful(null) {
+                        @Override
+                        protected void release() {
+                            while (!refusal.isDone()) {
+                                Throwable failure =
+                                        catchThrowable(() -> RawCall.call(self.address(), RawCall.VOTE, vote));
+                                if (!(failure instanceof SocketTimeoutException)) {
+                                    refusal.complete(failure);
+                                }
+                            }
+                        }
+                    });
+        }
+
+        assertThat(RaftTrio.get(refusal)).hasMessageContaining("is not open here");
     }
 
     /** Is open only when another one is being opened. */
