@@ -38,6 +38,7 @@ import io.holdfast.node.replica.KnownCommits;
 import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.replica.ReplicaSeals;
+import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -114,7 +115,7 @@ final class NodeGroups {
                 events,
                 threads.receivers,
                 state::apiAddress,
-                System::currentTimeMillis,
+                WallClock::millis,
                 threads.timer,
                 components(base, state, gates),
                 new PartitionSettings(
@@ -198,7 +199,7 @@ final class NodeGroups {
                         new ImageTopics(state), threads.requests, base.config.groupsPerShard(), base.memory.state()),
                 new ScheduleResources(
                         threads.requests,
-                        System::currentTimeMillis,
+                        WallClock::millis,
                         base.registry.histogram("holdfast.schedule.lateness.millis")::update));
     }
 }

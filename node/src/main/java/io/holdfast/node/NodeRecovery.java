@@ -11,6 +11,7 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.record.WallClock;
 import io.holdfast.storage.state.StateTables;
 import java.io.Closeable;
 import java.io.IOException;
@@ -157,7 +158,7 @@ public final class NodeRecovery implements Closeable {
                         .clearMembers()
                         .addMembers(identity.self())
                         .build(),
-                RecoveredMetadata.of(metadata(), nodeId(), engines(), System.currentTimeMillis()));
+                RecoveredMetadata.of(metadata(), nodeId(), engines(), WallClock.millis()));
     }
 
     /** @throws IOException unless a recovery of this node's cluster can have made the id */

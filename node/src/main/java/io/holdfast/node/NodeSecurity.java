@@ -15,6 +15,7 @@ import io.holdfast.node.security.TokenVerifier;
 import io.holdfast.node.security.UserAuthenticator;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.node.tls.NodeTls;
+import io.holdfast.record.WallClock;
 import java.io.Closeable;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,8 @@ final class NodeSecurity implements Closeable {
         access = new AccessControl(state, isEnforced, audit);
         Tokens accepted = config.security().tokens();
         tokens = accepted == null ? null : new TokenVerifier(accepted);
-        sessions = tls == null ? null : new Sessions(state, tls.signatures(), System::currentTimeMillis);
-        authenticator = new UserAuthenticator(state, tokens, sessions, System::currentTimeMillis);
+        sessions = tls == null ? null : new Sessions(state, tls.signatures(), WallClock::millis);
+        authenticator = new UserAuthenticator(state, tokens, sessions, WallClock::millis);
 
         guard = new AccessGuard(access, state, threads.requests, threads.timer);
     }

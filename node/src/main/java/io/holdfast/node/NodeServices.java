@@ -34,6 +34,7 @@ import io.holdfast.node.subject.router.Router;
 import io.holdfast.node.subject.service.SubjectServices;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
+import io.holdfast.record.WallClock;
 import java.io.IOException;
 
 /** What a node offers to clients. Each feature has a line here, and adds its own operations. Foreign protocols are plugins. */
@@ -98,7 +99,7 @@ final class NodeServices {
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
-        steps.started("schedules", new ScheduleServices(node, log.appends(), System::currentTimeMillis));
+        steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
         steps.started("compaction", new Compactor(state, node.metadata(), config, base.registry));

@@ -16,6 +16,7 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -206,7 +207,7 @@ final class BackupRun {
     }
 
     static String now() {
-        return Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
+        return WallClock.now().truncatedTo(ChronoUnit.MILLIS).toString();
     }
 
     /** Returns the topics whose records are complete, by name. */
@@ -288,7 +289,7 @@ final class BackupRun {
             return;
         }
 
-        if (Duration.between(before.instant(), Instant.now()).compareTo(keepTombstones(topic)) >= 0) {
+        if (Duration.between(before.instant(), WallClock.now()).compareTo(keepTombstones(topic)) >= 0) {
             throw new IOException("use a new folder: the last backup in this one, of " + before.time()
                     + ", is older than the tombstones of topic " + topic.name()
                     + ", so deletions may be missing."

@@ -5,6 +5,7 @@ import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.SnapshotConfig;
+import io.holdfast.record.WallClock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,7 @@ record GroupSnapshotPart(
     private void restore(HoldfastClient client) {
         Instant expires = Instant.parse(expireTime);
         // With more states than partitions, it belonged to an earlier topic of this name.
-        if (!expires.isAfter(Instant.now())
+        if (!expires.isAfter(WallClock.now())
                 || states.size() > client.topics().get(topic).config().partitions()) {
             return;
         }

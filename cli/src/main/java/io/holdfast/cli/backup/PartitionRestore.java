@@ -14,6 +14,7 @@ import io.holdfast.client.TopicPartition;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -220,7 +221,7 @@ final class PartitionRestore {
 
     /** A record from a node whose clock was far ahead gets the present time. */
     private static long appendMs(Frame frame) {
-        long now = System.currentTimeMillis();
+        long now = WallClock.millis();
         return frame.appendMs() > now + CLOCKS_APART_MS ? now : frame.appendMs();
     }
 

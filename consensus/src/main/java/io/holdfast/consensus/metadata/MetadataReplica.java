@@ -19,6 +19,7 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RegisterNodeCommand;
+import io.holdfast.record.WallClock;
 import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -263,7 +264,7 @@ public final class MetadataReplica {
     /** Writes an entry that changes nothing, by registering a node again with the same values. Leader only. */
     public void nudge(NodeRow registered) {
         submit(MetadataCommand.newBuilder()
-                .setNowMs(System.currentTimeMillis())
+                .setNowMs(WallClock.millis())
                 .setRegisterNode(RegisterNodeCommand.newBuilder().setNode(registered))
                 .build());
     }

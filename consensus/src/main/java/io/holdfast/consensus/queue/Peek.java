@@ -5,6 +5,7 @@ import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.RunPhase;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.RecordPhase;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ final class Peek {
     private final RecordCache.View records;
     private final long clockMs;
     private final boolean isSelective;
-    private final long wallMs = System.currentTimeMillis();
+    private final long wallMs = WallClock.millis();
     private final List<Peeked> found = new ArrayList<>();
     private long bytes;
     private int lookedAt;

@@ -6,6 +6,7 @@ import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.queue.state.StatusMap;
 import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.internal.v1.RunPhase;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ExplainRecordResponse;
 import io.holdfast.v1.MemberLeases;
 import io.holdfast.v1.PartitionPurge;
@@ -55,7 +56,7 @@ public final class QueueViews {
                 || search.matches().count(view.getFloor()) > 0;
         RecordCache.Found oldest = isWanted && view.getFloor() < view.getEnd() ? records.at(view.getFloor()) : null;
         if (oldest != null) {
-            view.setOldestAge(duration(System.currentTimeMillis() - oldest.appendMs()));
+            view.setOldestAge(duration(WallClock.millis() - oldest.appendMs()));
         }
         addRates(groupId, view, search == null ? 1 : search.result().share());
         return view.build();
@@ -110,7 +111,7 @@ public final class QueueViews {
 
     /** @param share of the records that the group wants */
     private void addRates(long groupId, io.holdfast.v1.QueuePartition.Builder view, double share) {
-        long minuteAgo = partition.offsetAt(System.currentTimeMillis() - RATE_SECONDS * 1000);
+        long minuteAgo = partition.offsetAt(WallClock.millis() - RATE_SECONDS * 1000);
         double settled = rates.perSecond(groupId);
         double produced = share * partition.ask(QueueTable::skipped).used(minuteAgo, view.getEnd()) / RATE_SECONDS;
         view.setSettledPerSecond(settled).setProducedPerSecond(produced);

@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.OffsetRange;
 import io.holdfast.internal.v1.QueueAcquire;
 import io.holdfast.internal.v1.QueueAdvance;
 import io.holdfast.internal.v1.RunPhase;
+import io.holdfast.record.WallClock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ final class RecordSelector {
     private final Set<String> occupied;
 
     private final boolean full;
-    private final long wallMs = System.currentTimeMillis();
+    private final long wallMs = WallClock.millis();
     private final TimeToLive ttl;
     /** Offsets that were passed over because their time to live has expired or the log no longer has them. */
     private final List<Long> expired = new ArrayList<>();

@@ -14,6 +14,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.GroupHealth;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.Headers;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.DescribeClusterRequest;
 import io.holdfast.v1.DescribeClusterResponse;
 import io.holdfast.v1.DrainingGroup;
@@ -117,7 +118,7 @@ final class ClusterReport {
 
     private NodeFacts facts() {
         return NodeFacts.newBuilder()
-                .setNow(Timestamps.fromMillis(System.currentTimeMillis()))
+                .setNow(Timestamps.fromMillis(WallClock.millis()))
                 .setStarted(Timestamps.fromMillis(
                         ManagementFactory.getRuntimeMXBean().getStartTime()))
                 .setDiskFull(disk.isNearlyFull()) // measures the disk again

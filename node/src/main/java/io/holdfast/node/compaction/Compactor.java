@@ -16,6 +16,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.record.WallClock;
 import io.holdfast.storage.log.LogSlice;
 import java.io.IOException;
 import java.time.Duration;
@@ -107,7 +108,7 @@ public final class Compactor implements AutoCloseable {
     }
 
     private void compact(TopicRow topic, PartitionReplica replica) throws IOException, InterruptedException {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         if (!CompactionDue.isWorthALook(replica, topic.getConfig().getCompaction(), nowMs)) {
             return;
         }
@@ -171,7 +172,7 @@ public final class Compactor implements AutoCloseable {
         if (!replica.compaction().hasWaste()) {
             return false;
         }
-        long before = System.currentTimeMillis() - config.compactionLag().toMillis();
+        long before = WallClock.millis() - config.compactionLag().toMillis();
         long freed = replica.compaction().rewrite(before, () -> {
             rate.acquire(PIECE_BYTES);
             return closed;

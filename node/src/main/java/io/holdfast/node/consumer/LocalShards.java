@@ -18,6 +18,7 @@ import io.holdfast.internal.v1.SeekInShardResponse;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.WallClock;
 import io.holdfast.storage.log.LogSlice;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -108,7 +109,7 @@ final class LocalShards {
     }
 
     private static MeasureLagResponse measure(PartitionReplica replica, MeasureLagRequest request) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         long start = replica.log().startOffset();
         long readable = replica.log().recordsEnd(replica.stableOffset());
         long end = replica.highWatermark();

@@ -9,6 +9,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PlacedBatch;
@@ -144,7 +145,7 @@ public final class BackupOperations {
     }
 
     private static void checkTime(long appendMs) {
-        if (appendMs < 0 || appendMs > System.currentTimeMillis() + CLOCKS_APART_MS) {
+        if (appendMs < 0 || appendMs > WallClock.millis() + CLOCKS_APART_MS) {
             throw Refusal.invalid("set the append time in milliseconds since 1970, not in the future");
         }
     }

@@ -21,6 +21,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Sequence;
@@ -105,7 +106,7 @@ final class BatchPublisher {
                 terms.transaction() == null ? new RecordBatch(bytes) : new RecordBatch(bytes).withoutTransactional();
         List<RecordBatch> accepted = appends.accept(group, sender, sent);
         TopicConfig topic = config(group);
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         List<RecordBatch> stamped = TimestampRules.apply(topic, accepted, nowMs);
         List<RecordBatch> parts = UserIdRules.apply(
                 state.image(), group.topicId(), sender, DeadLetterRules.apply(state.image(), group.topicId(), stamped));
@@ -334,7 +335,7 @@ final class BatchPublisher {
     // ---- headers
 
     private static List<@Nullable Long> dueTimes(List<LogRecord> records) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         List<@Nullable Long> times = new ArrayList<>();
         for (LogRecord record : records) {
             times.add(Math.max(0, RecordConversion.checkDeliverAt(deliverAt(record), nowMs)));

@@ -26,6 +26,7 @@ import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.PlacingKey;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
@@ -213,7 +214,7 @@ public final class RecordPublisher {
             RequestContext context, GroupId group, PublishRequest request) {
         Sequence sequence = sequence(request);
         Terms terms = terms(context, request);
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         List<Record> records = request.getRecordsList();
         List<LogRecord> logRecords = records.stream()
                 .map(record -> checked(context, group, record, nowMs))

@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.WriteOutcome;
@@ -74,7 +75,7 @@ public final class ClusterState {
         this.clusterId = clusterId;
         this.publicClusterId = ClusterIds.original(clusterId);
         this.nodeId = nodeId;
-        this.processes = new NodeProcesses(nodeId, System.currentTimeMillis(), this::changed);
+        this.processes = new NodeProcesses(nodeId, WallClock.millis(), this::changed);
         this.damaged = new DamagedReplicas(nodeId, group -> {
             PartitionReplica replica = replicas.get(group);
             return replica == null || replica.damage() != null;

@@ -18,6 +18,7 @@ import io.holdfast.internal.v1.SubmitMetadataRequest;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
@@ -72,7 +73,7 @@ public final class MetadataClient {
             return CompletableFuture.failedFuture(tooNew);
         }
         MetadataCommand stamped =
-                command.toBuilder().setNowMs(System.currentTimeMillis()).build();
+                command.toBuilder().setNowMs(WallClock.millis()).build();
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<MetadataReply> result = new CompletableFuture<>();
         attempt(

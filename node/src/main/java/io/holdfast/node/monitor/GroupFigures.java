@@ -13,6 +13,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.queue.KeptLetters;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.GroupBacklog;
 import io.holdfast.v1.GroupKind;
 import io.holdfast.v1.QueuePartition;
@@ -202,7 +203,7 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
             }
         });
         groups.keySet().removeIf(name -> !isWanted.test(name.topic, name.group));
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         return groups.entrySet().stream()
                 .map(one -> toApi(one.getKey(), one.getValue(), nowMs))
                 .toList();

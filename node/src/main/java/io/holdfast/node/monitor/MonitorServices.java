@@ -7,6 +7,7 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.GetMetricHistoryRequest;
 import io.holdfast.v1.GetMetricHistoryResponse;
 import io.holdfast.v1.ListBacklogsRequest;
@@ -33,8 +34,8 @@ public final class MonitorServices implements AutoCloseable {
         this.node = node;
         this.groups = groups;
         history = new MetricHistory(node.metrics().registry(), System::nanoTime);
-        measuring = new RepeatedTask(
-                () -> history.measure(System.currentTimeMillis()), MEASURE_MS, node.executor(), node.timer());
+        measuring =
+                new RepeatedTask(() -> history.measure(WallClock.millis()), MEASURE_MS, node.executor(), node.timer());
         node.api()
                 .add(ApiService.of(MetricServiceGrpc.getServiceDescriptor())
                         .unary(MetricServiceGrpc.getGetMetricHistoryMethod(), this::getMetricHistory)

@@ -9,6 +9,7 @@ import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.Sequence;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +48,7 @@ final class TemporaryDeadLetterRoute implements DeadLetterRoute {
     }
 
     private CompletableFuture<?> store(TopicRow topic, String queue, BrokerMessage message, Cause cause) {
-        LogRecord content = MessageRecords.toRecord(message, System.currentTimeMillis());
+        LogRecord content = MessageRecords.toRecord(message, WallClock.millis());
         List<RecordHeader> headers = DeadLetterMover.ownHeaders(content);
         DeadLetterMover.header(headers, "queue", queue);
         DeadLetterMover.header(headers, "reason", cause.name().toLowerCase(Locale.ROOT));

@@ -14,6 +14,7 @@ import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
 import java.util.ArrayList;
@@ -113,7 +114,7 @@ public final class Retention implements AutoCloseable {
         replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
         long limit = replica.log().startOffset();
         if (config.hasRetainFor()) {
-            long oldest = System.currentTimeMillis() - Projects.retainMs(state.image(), topic);
+            long oldest = WallClock.millis() - Projects.retainMs(state.image(), topic);
             limit = Math.max(limit, replica.log().offsetAt(oldest));
         }
         long bySize = config.getRetainBytes() > 0 && !config.getRejectWhenFull()

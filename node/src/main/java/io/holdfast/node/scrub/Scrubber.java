@@ -5,6 +5,7 @@ import io.holdfast.consensus.partition.ReplicaLog.Checked;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.record.WallClock;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.state.StateTables;
@@ -122,7 +123,7 @@ public final class Scrubber implements Closeable {
     }
 
     private boolean isDue() {
-        return !interval.isZero() && System.currentTimeMillis() - status.finishedMs > interval.toMillis();
+        return !interval.isZero() && WallClock.millis() - status.finishedMs > interval.toMillis();
     }
 
     private void round() throws InterruptedException {
@@ -218,7 +219,7 @@ public final class Scrubber implements Closeable {
     }
 
     private void finish(long checked, Map<GroupId, String> damaged) {
-        long now = System.currentTimeMillis();
+        long now = WallClock.millis();
         try {
             identity.storeScrubbed(now);
         } catch (IOException e) {

@@ -7,8 +7,8 @@ import io.holdfast.node.request.Audit;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.WallClock;
 import io.holdfast.text.Printable;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public final class AuditLog implements Audit {
     @Override
     public void record(RequestContext context, String call, List<Need> needs, String refusal) {
         ObjectNode line = json.createObjectNode();
-        line.put("time", Instant.now().toString());
+        line.put("time", WallClock.now().toString());
         line.put("principal", shortened(context.principal().toString()));
         line.put("from", context.from());
         line.put("call", call);

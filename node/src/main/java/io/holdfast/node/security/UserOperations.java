@@ -12,6 +12,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UpdateMask;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ApiKey;
 import io.holdfast.v1.CreateApiKeyRequest;
 import io.holdfast.v1.CreateApiKeyResponse;
@@ -159,7 +160,7 @@ public final class UserOperations {
             Bounds.millis("valid_for", request.getValidFor(), KEY_MS_MIN, KEY_MS_MAX);
         }
         ApiKeys.Created created = ApiKeys.create(request.getUser());
-        long now = System.currentTimeMillis();
+        long now = WallClock.millis();
         ApiKeyRow key = ApiKeyRow.newBuilder()
                 .setKeyId(created.id())
                 .setSecretHash(created.hash())

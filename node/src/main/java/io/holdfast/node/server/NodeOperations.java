@@ -51,6 +51,7 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.request.StreamOperation;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -188,7 +189,7 @@ public final class NodeOperations {
                     RegisterResponse.newBuilder().setAccepted(true).build());
         }
         MetadataCommand command = MetadataCommand.newBuilder()
-                .setNowMs(System.currentTimeMillis())
+                .setNowMs(WallClock.millis())
                 .setRegisterNode(RegisterNodeCommand.newBuilder().setNode(node))
                 .build();
         return replica.submit(command).thenApply(reply -> {

@@ -14,6 +14,7 @@ import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ForgottenTransaction;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public final class ForgottenTransactions {
     /** Checks the overdue transactions of the partitions that this node leads. The next tick repeats a check that fails. */
     void tick() {
         if (lastTick.isDone()) {
-            lastTick = abort(replica -> replica.group().isReadyLeader(), System.currentTimeMillis());
+            lastTick = abort(replica -> replica.group().isReadyLeader(), WallClock.millis());
         }
     }
 

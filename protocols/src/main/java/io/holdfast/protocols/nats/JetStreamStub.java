@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 
 /**
@@ -23,7 +24,7 @@ final class JetStreamStub {
     }
 
     static LiveMessage answer(Subject replyTo) {
-        return new LiveMessage(replyTo, null, new LogRecord(System.currentTimeMillis(), null, ERROR));
+        return new LiveMessage(replyTo, null, new LogRecord(WallClock.millis(), null, ERROR));
     }
 
     /** By the identity of the bytes, which a client cannot imitate. */

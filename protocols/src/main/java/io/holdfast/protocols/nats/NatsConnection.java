@@ -12,6 +12,7 @@ import io.holdfast.node.subject.router.Router;
 import io.holdfast.protocols.nats.ClientOptions.HeaderSupport;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
@@ -130,8 +131,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
         try {
             List<RecordHeader> headers = block == null ? List.of() : NatsHeaders.parse(block);
             acknowledge(); // before the client's own copy of the message, as in nats-server
-            known.publish(new LiveMessage(
-                    subject, replyTo, new LogRecord(System.currentTimeMillis(), null, payload, headers)));
+            known.publish(new LiveMessage(subject, replyTo, new LogRecord(WallClock.millis(), null, payload, headers)));
         } catch (Refusal e) {
             known.refuse(e, NatsErrors.ofPublish(subject.toString(), e));
         }

@@ -17,6 +17,7 @@ import io.holdfast.node.config.Choices;
 import io.holdfast.node.config.StartPositions;
 import io.holdfast.node.config.Times;
 import io.holdfast.node.config.Units;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import java.time.Instant;
@@ -52,7 +53,7 @@ final class ReadableValues {
     }
 
     static ReadableValues of(RequestHead head) {
-        return new ReadableValues(head.header(ZONE_HEADER), Instant.now());
+        return new ReadableValues(head.header(ZONE_HEADER), WallClock.now());
     }
 
     /** Whether a time named no zone. */

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.Record;
-import java.time.Instant;
 import java.time.ZoneId;
 
 /** Reads a record in the JSON of the HTTP API, for the command line. */
@@ -35,12 +35,12 @@ public final class RecordJson {
         } catch (JsonProcessingException e) {
             throw Refusal.invalid("correct the record: " + e.getOriginalMessage());
         }
-        ReadableValues values = new ReadableValues(zone.getId(), Instant.now());
+        ReadableValues values = new ReadableValues(zone.getId(), WallClock.now());
         Record record =
                 RequestJson.ofBody(Record.getDescriptor(), "*", body).build(Record.getDefaultInstance(), values);
         if (values.hasSuppliedZone()) {
             onZoneUsed.run();
         }
-        return RecordConversion.toLog(record, System.currentTimeMillis());
+        return RecordConversion.toLog(record, WallClock.millis());
     }
 }

@@ -12,6 +12,7 @@ import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.queue.feed.LeasedMessage.Settling;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueConfig;
@@ -126,7 +127,7 @@ public final class Feed {
             Candidate candidate = Candidate.newBuilder()
                     .setId(roster.version() + 1)
                     .setPriority(terms.priority())
-                    .setSinceMs(System.currentTimeMillis())
+                    .setSinceMs(WallClock.millis())
                     .build();
             FeedConsumer consumer =
                     new FeedConsumer(candidate, terms, queue, receiver, connection, serial, this::proceed);

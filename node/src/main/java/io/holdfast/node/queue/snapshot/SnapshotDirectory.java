@@ -16,6 +16,7 @@ import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UpdateMask;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GroupSnapshot;
 import io.holdfast.v1.SnapshotConfig;
@@ -43,7 +44,7 @@ final class SnapshotDirectory {
     GroupSnapshotRow get(String name) {
         SnapshotConfigs.checkName(name);
         GroupSnapshotRow row = state.image().snapshots().get(name);
-        if (row == null || GroupSnapshots.hasExpired(row, System.currentTimeMillis())) {
+        if (row == null || GroupSnapshots.hasExpired(row, WallClock.millis())) {
             state.checkLoaded();
             throw notFound(name);
         }
@@ -58,7 +59,7 @@ final class SnapshotDirectory {
 
     /** All snapshots, sorted by name. */
     Stream<GroupSnapshot> all() {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         return state.image().snapshots().complete().stream()
                 .filter(row -> !GroupSnapshots.hasExpired(row, nowMs))
                 .map(GroupSnapshotRow::getSnapshot);
@@ -79,7 +80,7 @@ final class SnapshotDirectory {
             LongFunction<CompletableFuture<?>> save) {
         FeatureLevel.require(state.image(), FeatureLevel.SECOND, "a snapshot");
         SnapshotConfigs.checkName(wanted.getName());
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         GroupSnapshot snapshot = wanted.setTopic(topic.getName())
                 .setCreated(Timestamps.fromMillis(nowMs))
                 .setConfig(SnapshotConfigs.complete(wanted.getConfig(), nowMs))
@@ -117,7 +118,7 @@ final class SnapshotDirectory {
                 case "labels" -> update.setSetsLabels(true).putAllLabels(SnapshotConfigs.labels(request.getConfig()));
                 case "expire_time" ->
                     update.setExpireTime(
-                            SnapshotConfigs.expireTime(request.getConfig(), createdMs, System.currentTimeMillis()));
+                            SnapshotConfigs.expireTime(request.getConfig(), createdMs, WallClock.millis()));
                 default -> throw Refusal.invalid("name labels or expire_time in update_mask, not '" + path + "'");
             }
         }

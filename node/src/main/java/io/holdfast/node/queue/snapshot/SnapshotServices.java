@@ -8,6 +8,7 @@ import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.record.WallClock;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +54,7 @@ public final class SnapshotServices implements AutoCloseable {
     private void removeSnapshots() {
         ClusterState state = node.state();
         GroupSnapshots snapshots = state.image().snapshots();
-        if (node.metadata().isLeader() && snapshots.hasExpired(System.currentTimeMillis())) {
+        if (node.metadata().isLeader() && snapshots.hasExpired(WallClock.millis())) {
             delete("expired snapshots", directory::deleteExpired);
         }
         boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;

@@ -15,6 +15,7 @@ import io.holdfast.node.subject.router.BoundQueues.Routed;
 import io.holdfast.node.subject.router.SubjectDestinations.Destination;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.Header;
@@ -90,7 +91,7 @@ final class AwaitedMessages {
                 SubjectNames.subject(api.getSubject()),
                 api.getReplyTo().isEmpty() ? null : SubjectNames.subject(api.getReplyTo()),
                 api,
-                RecordConversion.toLog(api, System.currentTimeMillis()));
+                RecordConversion.toLog(api, WallClock.millis()));
     }
 
     private static Record withoutOwnHeaders(Record record) {

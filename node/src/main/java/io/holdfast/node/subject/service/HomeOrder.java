@@ -9,6 +9,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -169,7 +170,7 @@ public final class HomeOrder {
                 && known.byTopic.keySet().containsAll(topicIds)) {
             return CompletableFuture.completedFuture(known);
         }
-        Ends asked = new Ends(endOffset, System.currentTimeMillis(), new ConcurrentHashMap<>());
+        Ends asked = new Ends(endOffset, WallClock.millis(), new ConcurrentHashMap<>());
         return GrpcFutures.all(topicIds.stream()
                         .map(id -> subscriber.ends(id).thenAccept(offsets -> asked.byTopic.put(id, offsets)))
                         .toList())

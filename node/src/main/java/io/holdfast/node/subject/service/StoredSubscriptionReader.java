@@ -10,6 +10,7 @@ import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.log.follow.HomeReads;
 import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.request.Headers;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
@@ -106,7 +107,7 @@ final class StoredSubscriptionReader implements HomeOrder.Subscriber {
         Map<Long, HomeAccess.Claims> claimed =
                 access.claims(image, position::has, position.sinceMs() + HomeSubjects.CLOCK_MARGIN_MS);
         claimed.forEach((id, claims) -> homes.computeIfAbsent(id, unknown -> newHome(claims.topic())));
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         homes.forEach((id, home) -> {
             TopicRow topic = image.topic(id);
             if (topic != null) {

@@ -11,6 +11,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.subject.router.RouterSession;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.SubscribeRequest;
@@ -138,7 +139,7 @@ final class SubscribeCall implements OpenCall {
 
     private SubscriberPosition firstPosition(int scope) {
         Start start = request.getStart();
-        long sinceMs = System.currentTimeMillis() - HomeSubjects.CLOCK_MARGIN_MS;
+        long sinceMs = WallClock.millis() - HomeSubjects.CLOCK_MARGIN_MS;
         if (start.hasTime() || start.hasEarliest()) {
             sinceMs = Math.max(0, Math.min(sinceMs, Headers.millis(start.getTime())));
         }

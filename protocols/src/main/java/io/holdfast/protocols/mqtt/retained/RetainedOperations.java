@@ -16,6 +16,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
@@ -190,8 +191,7 @@ final class RetainedOperations {
                 || message.getRecord().getValue().isEmpty()) {
             throw Refusal.invalid("give each retained message a subject and a value");
         }
-        RetainedRow.Builder row =
-                RetainedMessages.row(RecordConversion.toLog(message.getRecord(), System.currentTimeMillis()));
+        RetainedRow.Builder row = RetainedMessages.row(RecordConversion.toLog(message.getRecord(), WallClock.millis()));
         if (message.hasRetainTime()) {
             row.setRetainMs(Headers.millis(message.getRetainTime()));
         }

@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.RetainedNodeServiceGrpc;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.subject.live.LiveBus;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,7 @@ final class UndeliveredMessages {
 
     /** Completes when all nodes that answer in time have delivered these messages. Never fails. */
     CompletableFuture<Void> await(List<RetainedMessages.Retained> messages) {
-        long sinceMs = System.currentTimeMillis() - RECENT_MS;
+        long sinceMs = WallClock.millis() - RECENT_MS;
         AwaitDeliveryRequest request = AwaitDeliveryRequest.newBuilder()
                 .addAllSubjects(messages.stream()
                         .filter(one -> one.retainedMs() > sinceMs)

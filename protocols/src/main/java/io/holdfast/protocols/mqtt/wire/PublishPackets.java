@@ -6,6 +6,7 @@ import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
 import io.holdfast.protocols.mqtt.session.client.PublishProperties;
 import io.holdfast.protocols.mqtt.session.client.PublishProperties.UserProperty;
 import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.SubjectPaths;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -96,7 +97,7 @@ final class PublishPackets {
 
     private static MqttProperties properties(ClientDelivery delivery) {
         LiveMessage message = delivery.message();
-        PublishProperties kept = PublishProperties.of(message.record(), System.currentTimeMillis());
+        PublishProperties kept = PublishProperties.of(message.record(), WallClock.millis());
         MqttProperties properties = new MqttProperties();
         if (kept.payloadFormat() != null) {
             properties.add(new IntegerProperty(MqttProperties.PAYLOAD_FORMAT_INDICATOR, kept.payloadFormat()));

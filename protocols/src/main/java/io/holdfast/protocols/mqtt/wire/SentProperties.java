@@ -25,6 +25,7 @@ import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.session.client.PublishProperties;
 import io.holdfast.protocols.mqtt.session.client.PublishProperties.UserProperty;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectPaths;
@@ -124,7 +125,7 @@ final class SentProperties {
 
     /** @throws MqttError if the response topic is no name, or there are too many user properties */
     LiveMessage toMessage(Subject subject, byte[] payload) {
-        long now = System.currentTimeMillis();
+        long now = WallClock.millis();
         if (properties.listAll().isEmpty()) {
             return new LiveMessage(subject, null, new LogRecord(now, null, payload));
         }

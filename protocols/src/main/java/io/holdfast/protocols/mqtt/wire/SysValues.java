@@ -3,6 +3,7 @@ package io.holdfast.protocols.mqtt.wire;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.SubjectPaths;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,6 +36,6 @@ final class SysValues {
         return new LiveMessage(
                 SubjectPaths.subject("$SYS/broker/" + name),
                 null,
-                new LogRecord(System.currentTimeMillis(), null, value.toString().getBytes(StandardCharsets.UTF_8)));
+                new LogRecord(WallClock.millis(), null, value.toString().getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -16,6 +16,7 @@ import io.holdfast.protocols.pubsub.resource.PubSubErrors;
 import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
 import io.holdfast.protocols.pubsub.resource.ResourceName.Kind;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.PurgePlan;
 import io.holdfast.v1.PurgeQueueGroupRequest;
 import io.holdfast.v1.PurgedPartition;
@@ -90,7 +91,7 @@ public final class SeekCalls {
     }
 
     private CompletableFuture<Void> toTime(RequestContext context, ProjectSubscription subscription, long timeMs) {
-        long retainedMs = retainedSinceMs(subscription, System.currentTimeMillis());
+        long retainedMs = retainedSinceMs(subscription, WallClock.millis());
         if (timeMs >= retainedMs) {
             return call(context, request(subscription, at(timeMs))).thenApply(ok -> null);
         }

@@ -25,6 +25,7 @@ import io.holdfast.protocols.pubsub.project.ProjectTopic;
 import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
 import io.holdfast.protocols.pubsub.resource.ResourceName.Kind;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.DescribeQueueGroupRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.GroupSnapshot;
@@ -95,7 +96,7 @@ public final class SnapshotCalls {
                                 .setName(subscription.group())
                                 .build())
                 .thenApply(group -> CommonFields.whole(group.getPartitionsList(), QueuePartition::getError))
-                .thenApply(backlog -> SnapshotFields.expireTime(backlog, System.currentTimeMillis()));
+                .thenApply(backlog -> SnapshotFields.expireTime(backlog, WallClock.millis()));
     }
 
     private Snapshot shown(ResourceName name, GroupSnapshot snapshot) {

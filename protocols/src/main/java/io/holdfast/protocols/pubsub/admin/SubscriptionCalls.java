@@ -29,6 +29,7 @@ import io.holdfast.protocols.pubsub.resource.ResourceLookup;
 import io.holdfast.protocols.pubsub.resource.ResourceName;
 import io.holdfast.protocols.pubsub.resource.ResourceName.Kind;
 import io.holdfast.record.ProjectNames;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.ErrorReason;
@@ -75,7 +76,7 @@ public final class SubscriptionCalls {
                 .setEntry(SubscriptionEntry.newBuilder()
                         .setProject(name.project())
                         .setId(name.id())
-                        .setCreated(Headers.timestamp(System.currentTimeMillis())));
+                        .setCreated(Headers.timestamp(WallClock.millis())));
         return resources
                 .currentTopic(context, request.getTopic())
                 .thenCompose(topic -> read(

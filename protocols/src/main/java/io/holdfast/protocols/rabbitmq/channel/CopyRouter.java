@@ -16,6 +16,7 @@ import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingTable;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.Record;
@@ -110,7 +111,7 @@ final class CopyRouter {
     }
 
     private Made copy(BrokerMessage message, MessageRoute route) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         Made made = new Made(MessageRecords.toRecord(message, nowMs), new ArrayList<>());
         add(made.copies, route.queues(), message, made.record, null, Duration.ZERO);
         if (!route.delayed().isEmpty()) {

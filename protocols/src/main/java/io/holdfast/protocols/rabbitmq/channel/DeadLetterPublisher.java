@@ -16,6 +16,7 @@ import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.QueueOwners;
 import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
@@ -91,7 +92,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                     ErrorReason.ERROR_REASON_OVERLOADED, "too many dead letters wait for their queues", RETRY_AFTER));
         }
         CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         letters.line.handOver(() -> started.thenCompose(
                         ok -> plan(origin, DeathHeaders.noted(message, queue, cause, exchange, routingKey, nowMs)))
                 .thenCompose(copies -> sendEach(copies, attempts, fate))

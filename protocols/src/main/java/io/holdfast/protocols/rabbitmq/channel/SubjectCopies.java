@@ -14,6 +14,7 @@ import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.RoutingKeySubjects;
 import io.holdfast.subject.Subject;
@@ -84,7 +85,7 @@ final class SubjectCopies {
     }
 
     private static MessageCopy scheduled(TopicRow topic, Subject subject, BrokerMessage message) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         Record record = CopyRouter.delayed(RoutingKeys.withoutHidden(message), nowMs).record().toBuilder()
                 .setSubject(subject.toString())
                 .build();

@@ -5,6 +5,7 @@ import io.holdfast.node.message.MessageProperty;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession.Published;
 import io.holdfast.protocols.rabbitmq.stomp.StompDestination.Kind;
 import io.holdfast.protocols.rabbitmq.stomp.StompTransactions.Transaction;
+import io.holdfast.record.WallClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class SendHandler {
     CompletableFuture<Void> send(StompFrame frame, @Nullable Transaction transaction) {
         StompDestination destination = StompDestination.of(frame);
         BrokerMessage message =
-                addressed(MessageHeaders.toMessage(frame, destination, System.currentTimeMillis()), destination);
+                addressed(MessageHeaders.toMessage(frame, destination, WallClock.millis()), destination);
         StompDestination replies = tempQueueForReplies(frame);
         CompletableFuture<Void> ready = destination.kind() == Kind.QUEUE && !queues.isDeclared(destination)
                 ? queues.declare(frame, destination)

@@ -13,6 +13,7 @@ import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayGroups.Interest;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.MemberMemory;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import java.time.Instant;
@@ -100,7 +101,7 @@ public final class KafkaGroups implements AutoCloseable {
             return null;
         }
         ClassicGroup group = groups.computeIfAbsent(
-                name, key -> new ClassicGroup((int) GENERATIONS_SINCE.until(Instant.now(), ChronoUnit.SECONDS)));
+                name, key -> new ClassicGroup((int) GENERATIONS_SINCE.until(WallClock.now(), ChronoUnit.SECONDS)));
         String type = group.protocolType();
         T result = action.apply(group);
         rememberIfEmptied(name, group, type);

@@ -10,6 +10,7 @@ import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.gateway.kafka.wire.NamePattern;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.DescribeTransactionRequest;
 import io.holdfast.v1.DescribeTransactionResponse;
 import io.holdfast.v1.ErrorReason;
@@ -137,7 +138,7 @@ public final class KafkaTransactionViews {
         Set<String> states = new HashSet<>(request.stateFilters());
         Set<Long> producers = new HashSet<>(request.producerIdFilters());
         NamePattern pattern = new NamePattern(expression);
-        long begunBeforeMs = System.currentTimeMillis() - request.durationFilter();
+        long begunBeforeMs = WallClock.millis() - request.durationFilter();
         return one -> isListed.test(one.getCoordinatorNode())
                 && (states.isEmpty() || states.contains(state(one)))
                 && (producers.isEmpty() || producers.contains(one.getProducerId()))

@@ -10,6 +10,7 @@ import io.holdfast.node.subject.router.FallbackTopic;
 import io.holdfast.node.subject.service.HomeAccess;
 import io.holdfast.node.subject.service.HomeSubjects;
 import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.SubjectFilter;
 import java.util.Collection;
 import java.util.List;
@@ -89,7 +90,7 @@ final class FollowedTopics {
         claimed.keySet().forEach(id -> subjects.computeIfAbsent(id, first -> new HomeSubjects(EVERYTHING)));
         subjects.keySet().removeIf(id -> image.topic(id) == null);
         Map<Long, TopicRow> topics = new TreeMap<>();
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         subjects.forEach((id, ofTopic) -> {
             ofTopic.update(claimed.get(id), nowMs);
             topics.put(id, Objects.requireNonNull(image.topic(id)));

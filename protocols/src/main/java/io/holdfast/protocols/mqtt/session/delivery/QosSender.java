@@ -10,6 +10,7 @@ import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.session.client.SessionListener;
 import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Flight;
+import io.holdfast.record.WallClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +108,7 @@ final class QosSender {
         List<ClientDelivery> batch = new ArrayList<>();
         boolean needsSave = false;
         long bytes = 0;
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         for (int polled = 0; polled < BATCH_MESSAGES_MAX && bytes < BATCH_BYTES && flights.hasRoom(); polled++) {
             OutgoingMessage next = session.poll();
             if (next == null && polled == 0) {

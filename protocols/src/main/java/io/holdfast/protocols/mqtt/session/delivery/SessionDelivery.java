@@ -13,6 +13,7 @@ import io.holdfast.node.request.OpenCall;
 import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
 import io.holdfast.protocols.mqtt.session.client.DeliveryAck;
 import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
@@ -279,8 +280,7 @@ public final class SessionDelivery implements OpenCall {
     /** @param starts gets the offsets at which the subscription begins to read logs */
     private Entered enter(ClientSubscription options, Map<Long, List<Long>> ends, Map<Long, List<Long>> starts) {
         ActiveSubscription known = table.get(options.name());
-        ActiveSubscription subscribed =
-                known == null ? new ActiveSubscription(options, System.currentTimeMillis()) : known;
+        ActiveSubscription subscribed = known == null ? new ActiveSubscription(options, WallClock.millis()) : known;
         if (known == null) {
             if (subscribed.isShared()) { // it gets queue groups
                 resources
@@ -297,7 +297,7 @@ public final class SessionDelivery implements OpenCall {
             add(subscribed, true);
         }
         if (ActiveSubscription.readsLogs(options) && !readsLogs(known)) {
-            subscribed.sinceMs = System.currentTimeMillis();
+            subscribed.sinceMs = WallClock.millis();
             subscribed.starts = ends;
             ends.forEach(starts::putIfAbsent);
             supplies.log.subscribe(subscribed);

@@ -11,6 +11,7 @@ import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.node.subject.service.HomeOrder;
 import io.holdfast.node.subject.service.HomeSubjects;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     private SubjectHomes homes;
 
     /** When it last began to refresh the metadata, with success. */
-    private long refreshedMs = System.currentTimeMillis();
+    private long refreshedMs = WallClock.millis();
 
     private long sinceMs;
 
@@ -287,7 +288,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
         if (messages.stream().allMatch(message -> isPermitted(message) && !mayHaveMoved(message))) {
             return CompletableFuture.completedFuture(messages);
         }
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         return resources
                 .refresh()
                 .refreshed()

@@ -9,6 +9,7 @@ import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Record;
@@ -184,7 +185,7 @@ final class ShareMember {
         @Override
         public void ended(Refusal cause) {
             client.thread().execute(() -> {
-                start = TopicReads.since(System.currentTimeMillis());
+                start = TopicReads.since(WallClock.millis());
                 lost(topic);
             });
         }

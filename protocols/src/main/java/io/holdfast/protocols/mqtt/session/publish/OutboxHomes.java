@@ -23,6 +23,7 @@ import io.holdfast.protocols.mqtt.session.client.Publication;
 import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.store.MessageHomes;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.Record;
@@ -136,6 +137,6 @@ public final class OutboxHomes implements MessageHomes {
     }
 
     private static LogRecord stored(SessionMessage message) {
-        return RecordConversion.toLog(message.getRecord(), System.currentTimeMillis());
+        return RecordConversion.toLog(message.getRecord(), WallClock.millis());
     }
 }

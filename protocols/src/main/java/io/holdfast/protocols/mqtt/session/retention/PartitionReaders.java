@@ -11,6 +11,7 @@ import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.session.delivery.SharedGroups;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
@@ -29,7 +30,7 @@ final class PartitionReaders {
     private final GroupId partition;
     private final SessionPositions sessions;
     private final FilterMap<Reader> shares = new FilterMap<>();
-    private final long nowMs = System.currentTimeMillis();
+    private final long nowMs = WallClock.millis();
 
     /** @param nextOffset the first one that it may need */
     record Reader(String name, long nextOffset) {}
