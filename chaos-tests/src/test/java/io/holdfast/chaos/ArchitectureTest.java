@@ -465,6 +465,20 @@ class ArchitectureTest {
         }
     }
 
+    /** Otherwise the tests of fixtures would depend on the present date. */
+    @Test
+    void shouldReadTheTimeOfDayFromOneClock() {
+        Set<String> systemClocks = Set.of("java.lang.System.currentTimeMillis()", "java.time.Instant.now()");
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.holdfast.consensus..", "io.holdfast.node..", "io.holdfast.protocols..")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "the clock of the system is read instead of WallClock",
+                        access -> systemClocks.contains(access.getTarget().getFullName())))
+                .check(classes);
+    }
+
     /** A PrintStream hides that a disk is full or a pipe closed. */
     @Test
     void shouldPrintThroughOutput() {

@@ -1,22 +1,19 @@
 package io.holdfast.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.Reader;
-import io.holdfast.client.ReaderSettings;
-import io.holdfast.client.ReceivedRecord;
 import io.holdfast.node.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A backup that the first version made, of a cluster that later versions cannot upgrade in place: a topic with 20 records, a queue
@@ -26,8 +23,15 @@ class FirstBackupTest {
     @TempDir
     Path directory;
 
-    @Test
-    void shouldBeRestoredWithGroupsAndScheduledRecords() throws Exception {
+    @AfterEach
+    void resetClock() {
+        FixtureAge.resetClock();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldBeRestoredWithGroupsAndScheduledRecords(FixtureAge age) throws Exception {
+        age.setClock(Instant.parse("2026-12-17T22:25:45Z"));
         Path backup = directory.resolve("backup");
         copy(
                 Path.of(Objects.requireNonNull(getClass().getResource("/first-backup"))
@@ -39,19 +43,11 @@ class FirstBackupTest {
 
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
 
-            List<String> values = new ArrayList<>();
-            try (Reader reader = client.newReader(ReaderSettings.of("orders"))) {
-                for (ReceivedRecord one : reader) {
-                    values.add(new String(one.value(), UTF_8));
-                }
-            }
-            client.schedules()
-                    .list("orders", "", 10)
-                    .records()
-                    .forEach(one -> values.add(new String(one.record().value(), UTF_8)));
-            assertThat(values)
-                    .containsExactlyInAnyOrderElementsOf(Stream.concat(
-                                    IntStream.rangeClosed(1, 20).mapToObj(i -> "order " + i), Stream.of("reminder"))
+            StoredState.assertReminder(client, "orders", age);
+            assertThat(StoredState.values(client, "orders"))
+                    .filteredOn(value -> !value.equals("reminder"))
+                    .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 20)
+                            .mapToObj(i -> "order " + i)
                             .toList());
             assertThat(client.queueGroups().describe("orders", "mail").partitions())
                     .extracting(partition -> partition.floor())

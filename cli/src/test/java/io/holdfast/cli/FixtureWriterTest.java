@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -322,12 +324,19 @@ class FixtureWriterTest {
             for (Path file : files.sorted().skip(1).toList()) {
                 String name = tree.relativize(file).toString();
                 if (Files.isDirectory(file)) {
-                    out.putNextEntry(new ZipEntry(name + "/"));
+                    out.putNextEntry(entry(name + "/"));
                 } else if (!name.matches("state/LOG.*|.*\\.so")) {
-                    out.putNextEntry(new ZipEntry(name));
+                    out.putNextEntry(entry(name));
                     Files.copy(file, out);
                 }
             }
         }
+    }
+
+    /** Its time is the date of the fixture. The format has no time zone. */
+    private static ZipEntry entry(String name) {
+        ZipEntry entry = new ZipEntry(name);
+        entry.setTimeLocal(LocalDateTime.now(ZoneOffset.UTC));
+        return entry;
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Comparators;
 import io.holdfast.client.Engine;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
@@ -23,12 +24,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +50,17 @@ class FixturesTest {
 
     @TempDir
     Path folder;
+
+    private Instant newestFixture = Instant.MIN;
+
+    FixtureAge age() {
+        return FixtureAge.TEN_MINUTES;
+    }
+
+    @AfterEach
+    void resetClock() {
+        FixtureAge.resetClock();
+    }
 
     static IntStream levels() {
         return IntStream.rangeClosed(1, FeatureLevel.KNOWN);
@@ -75,7 +90,7 @@ class FixturesTest {
                 HoldfastClient client = HoldfastClient.connect(node.address());
                 Producer producer = client.newProducer()) {
             StoredState state = new StoredState(level, client, host + ":9092");
-            state.assertRecordsAndGroups();
+            state.assertRecordsAndGroups(age());
             state.assertLeasesAndUsers();
             assertThat(client.cluster().describe().featureLevel()).isEqualTo(level);
             assertThat(producer.send(ProducerRecord.of("orders", null, new byte[1]))
@@ -176,7 +191,7 @@ class FixturesTest {
                 StoredProjects projects = new StoredProjects(node.address())) {
             projects.assertProjects();
             StoredGroupSettings groups = new StoredGroupSettings(client);
-            groups.assertKept();
+            groups.assertKept(age());
             assertThat(groups.isDelayedAfterItsLease()).isTrue();
             if (level >= 3) {
                 StoredProjects.assertLateAcknowledgement(client);
@@ -203,7 +218,7 @@ class FixturesTest {
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
 
             projects.assertProjects();
-            new StoredGroupSettings(client).assertKept();
+            new StoredGroupSettings(client).assertKept(age());
             if (level >= 3) {
                 StoredProjects.assertLateAcknowledgement(client);
             }
@@ -278,7 +293,7 @@ class FixturesTest {
 
             state.moveTo(Engine.RATIS);
 
-            state.assertRecordsAndGroups();
+            state.assertRecordsAndGroups(age());
             state.assertLeasesAndUsers();
             state.transactions().assertOpenOneEnds();
             state.transactions().assertNextOneCommits();
@@ -302,7 +317,7 @@ class FixturesTest {
 
             state.moveTo(other);
 
-            state.assertRecordsAndGroups();
+            state.assertRecordsAndGroups(age());
             state.assertLeasesAndUsers();
         }
     }
@@ -318,7 +333,7 @@ class FixturesTest {
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
 
             StoredState state = new StoredState(level, client, host + ":9092");
-            state.assertRecordsAndGroups();
+            state.assertRecordsAndGroups(age());
             if (level >= 2) {
                 state.transactions().assertNextOneCommits();
             }
@@ -391,16 +406,26 @@ class FixturesTest {
         }
     }
 
+    /** Also sets the clock, by the newest fixture of the test. */
     private Path unzip(int level, String name) throws IOException {
+        try (ZipInputStream in = open(level, name)) {
+            newestFixture = Comparators.max(
+                    newestFixture, in.getNextEntry().getTimeLocal().toInstant(ZoneOffset.UTC));
+        }
+        age().setClock(newestFixture);
         return unzip(folder, level, name);
     }
 
-    static Path unzip(Path folder, int level, String name) throws IOException {
+    private static ZipInputStream open(int level, String name) {
         String resource = "/level-" + level + "/" + name + ".zip";
         InputStream bytes = FixturesTest.class.getResourceAsStream(resource);
         assertThat(bytes).as("fixture %s", resource).isNotNull();
+        return new ZipInputStream(bytes);
+    }
+
+    static Path unzip(Path folder, int level, String name) throws IOException {
         Path tree = Files.createDirectory(folder.resolve(name));
-        try (ZipInputStream in = new ZipInputStream(bytes)) {
+        try (ZipInputStream in = open(level, name)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 if (entry.isDirectory()) {
                     Files.createDirectories(tree.resolve(entry.getName()));

@@ -121,7 +121,7 @@ record StoredGroupSettings(HoldfastClient client) {
         }
     }
 
-    void assertKept() {
+    void assertKept(FixtureAge age) {
         QueueGroupConfig config = client.queueGroups().get("tickets", "support").config();
         assertThat(config.filter()).isEqualTo(FILTER);
         assertThat(config.deadLetterTopic()).isEqualTo("unsolved");
@@ -138,20 +138,19 @@ record StoredGroupSettings(HoldfastClient client) {
         assertThat(client.queueGroups().get("alarms", "hook").config().push()).isEqualTo(PUSH);
         assertThat(client.queueGroups().get("tickets", "late").config().delayAfterLease())
                 .isTrue();
-        assertSnapshot("first");
-        assertSnapshot("second");
+        if (age == FixtureAge.TEN_YEARS) {
+            assertThat(client.snapshots().list()).isEmpty();
+        } else {
+            assertSnapshot("first");
+            assertSnapshot("second");
+        }
     }
 
-    /** A fixture outlives its snapshots. The node must then still load their rows, in order to delete them. */
     private void assertSnapshot(String name) {
         Instant expiry = Instant.parse(StoredState.values(client, name).get(0));
-        if (Instant.now().isAfter(expiry)) {
-            assertThat(client.snapshots().list())
-                    .noneMatch(snapshot -> snapshot.name().equals(name));
-        } else if (Instant.now().plus(Duration.ofHours(1)).isBefore(expiry)) {
-            SnapshotDescription kept = client.snapshots().describe(name);
-            assertThat(kept.snapshot().labels()).isEqualTo(Map.of("release", "v2"));
-            assertThat(kept.partitions()).containsExactly(new SnapshotDescription.Partition(0, 3, 1, false, null));
-        }
+        SnapshotDescription kept = client.snapshots().describe(name);
+        assertThat(kept.snapshot().expireTime().toEpochMilli()).isEqualTo(expiry.toEpochMilli());
+        assertThat(kept.snapshot().labels()).isEqualTo(Map.of("release", "v2"));
+        assertThat(kept.partitions()).containsExactly(new SnapshotDescription.Partition(0, 3, 1, false, null));
     }
 }

@@ -177,7 +177,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
     }
 
     /** Checks what a backup contains. */
-    void assertRecordsAndGroups() {
+    void assertRecordsAndGroups(FixtureAge age) throws InterruptedException {
         assertThat(values(client, "orders"))
                 .containsExactlyElementsOf(
                         IntStream.range(0, RECORDS).mapToObj(i -> "order " + i).toList());
@@ -192,7 +192,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         assertThat(client.consumerGroups().describe("billing").partitions())
                 .map(partition -> partition.committed())
                 .containsExactly(7L);
-        assertReminder();
+        assertReminder(client, "reminders", age);
         if (level >= 3) {
             new StoredRestore(client).assertKept();
         }
@@ -223,14 +223,22 @@ record StoredState(int level, HoldfastClient client, String kafka) {
                 .containsExactly(RecordPhase.SETTLED, RecordPhase.READY);
     }
 
-    /** A fixture outlives the longest delay. The record is then appended when its partition starts. */
-    private void assertReminder() {
-        List<String> found = new ArrayList<>();
-        client.schedules()
-                .list("reminders", "", 10)
-                .records()
-                .forEach(one -> found.add(new String(one.record().value(), UTF_8)));
-        assertThat(found.isEmpty() ? values(client, "reminders") : found).containsExactly("reminder");
+    /** Checks a record that was scheduled months ahead: it still waits, or it is appended once. */
+    static void assertReminder(HoldfastClient client, String topic, FixtureAge age) throws InterruptedException {
+        boolean isDue = age == FixtureAge.TEN_YEARS;
+        while (isDue
+                && (!scheduled(client, topic).isEmpty()
+                        || !values(client, topic).contains("reminder"))) {
+            Thread.sleep(50);
+        }
+        assertThat(scheduled(client, topic)).isEqualTo(isDue ? List.of() : List.of("reminder"));
+        assertThat(values(client, topic)).filteredOn("reminder"::equals).hasSize(isDue ? 1 : 0);
+    }
+
+    private static List<String> scheduled(HoldfastClient client, String topic) {
+        return client.schedules().list(topic, "", 10).records().stream()
+                .map(one -> new String(one.record().value(), UTF_8))
+                .toList();
     }
 
     /** Checks what only a data directory contains. */

@@ -19,7 +19,6 @@ import io.holdfast.client.TransactionDescription;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.client.TransactionStatus;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -113,10 +112,6 @@ record StoredTransactions(HoldfastClient client, String kafka) {
 
     /** Checks that the open transaction expires, and leaves nothing held. */
     void assertOpenOneEnds() throws ExecutionException, InterruptedException {
-        Instant began = client.transactions().describe(CASHIER).status().beginTime();
-        if (began != null && began.plus(TIMEOUT).isAfter(Instant.now())) {
-            client.transactions().abort(CASHIER); // the fixture was written a moment ago
-        }
         awaitNoneActive(client);
         assertThat(client.transactions().list())
                 .map(id -> id.id() + " " + id.lastResult())

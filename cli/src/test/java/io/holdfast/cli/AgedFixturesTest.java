@@ -1,0 +1,9 @@
+package io.holdfast.cli;
+
+/** Opens each fixture ten years after it was written. */
+class AgedFixturesTest extends FixturesTest {
+    @Override
+    FixtureAge age() {
+        return FixtureAge.TEN_YEARS;
+    }
+}
