@@ -55,7 +55,7 @@ class BackupHoldIT {
                 write(client);
                 for (int node = 1; node <= 3; node++) {
                     cluster.node(node).kill();
-                    assertThat(cuts.take(TestCluster.PATIENCE).logs())
+                    assertThat(cuts.take(Duration.ofSeconds(30)).logs())
                             .map(log -> log.partitions().get(0).end())
                             .containsExactly(2L, 2L);
                     cluster.startAll();
