@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UploadMemory;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.netty.buffer.ByteBuf;
 import java.util.HashSet;
@@ -45,7 +46,7 @@ final class PartialBodies {
         @Override
         public void add(ByteBuf bytes) {
             if (open.size() > 1 && upload.isTooLarge()) {
-                throw ContentMemory.exhausted();
+                throw UploadMemory.exhausted();
             }
             if (open.contains(this)) {
                 buffer.add(bytes, bytes.readableBytes());

@@ -1,8 +1,10 @@
 package io.holdfast.node.request;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.request.UploadMemory.Upload;
+import io.holdfast.v1.ErrorReason;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -63,6 +65,13 @@ public final class UploadMemory {
         this.share = share;
         this.timer = timer;
         this.held = new OwnedBytes(share);
+    }
+
+    /** The refusal for content that only further commands could free. */
+    public static Refusal exhausted() {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                "send fewer messages at once: the node has no memory for more that are incomplete or not committed");
     }
 
     public long used() {

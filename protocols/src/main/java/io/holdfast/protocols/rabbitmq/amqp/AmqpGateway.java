@@ -3,11 +3,11 @@ package io.holdfast.protocols.rabbitmq.amqp;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.CommandGateway;
-import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
+import io.holdfast.protocols.rabbitmq.channel.ContentMemory;
 
 /** Serves clients that speak AMQP 0-9-1. */
 public final class AmqpGateway implements CommandGateway {

@@ -3,12 +3,12 @@ package io.holdfast.protocols.rabbitmq.stomp;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.CommandGateway;
-import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.gateway.WebSocketBinding;
 import io.holdfast.protocols.rabbitmq.channel.BrokerSession;
+import io.holdfast.protocols.rabbitmq.channel.ContentMemory;
 import java.util.List;
 
 /** Serves clients that speak STOMP, on its own port and over WebSocket. */

@@ -3,10 +3,10 @@ package io.holdfast.protocols.rabbitmq.amqp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.gateway.ContentMemory;
 import io.holdfast.node.gateway.PartialBody;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.request.TestInbound;
+import io.holdfast.protocols.rabbitmq.channel.ContentMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -1,10 +1,10 @@
-package io.holdfast.node.gateway;
+package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.request.MemoryOwner;
 import io.holdfast.node.request.OwnedBytes;
-import io.holdfast.v1.ErrorReason;
+import io.holdfast.node.request.UploadMemory;
 import java.util.function.Supplier;
 
 /**
@@ -33,12 +33,6 @@ public final class ContentMemory {
         return new Share(owners);
     }
 
-    static Refusal exhausted() {
-        return Refusal.of(
-                ErrorReason.ERROR_REASON_OVERLOADED,
-                "send fewer messages at once: the node has no memory for more that are incomplete or not committed");
-    }
-
     /** What one connection has. On its event loop. */
     public final class Share {
         private final Supplier<MemoryOwner> owners;
@@ -58,7 +52,7 @@ public final class ContentMemory {
             synchronized (held) {
                 if (!fits(bytes)) {
                     share.askForMore();
-                    throw exhausted();
+                    throw UploadMemory.exhausted();
                 }
                 held.add(owner, bytes);
             }
