@@ -54,35 +54,35 @@ public final class Feed {
     final long groupId;
     final String member;
     final FeedLeaders leaders;
-    final FeedConsumers roster;
+    final FeedConsumers registered;
     final Runnable wakeUp = this::wake;
-    final FeedDispatcher rotation;
+    final FeedDispatcher dispatcher;
 
     private final ConsumerSelector<FeedConsumer> consumers = new ConsumerSelector<>();
     private final FeedExecutor serial;
-    private final List<LeaderClient> lines = new CopyOnWriteArrayList<>();
+    private final List<LeaderClient> leaderClients = new CopyOnWriteArrayList<>();
     private final Queue<Settling> settlings = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWaking = new AtomicBoolean();
 
     private final AtomicInteger waitingAccepts = new AtomicInteger();
     private volatile boolean areSettlingsDue;
     private volatile boolean letsAcceptsWait;
-    private int firstLine;
+    private int firstClient;
 
     /** Gives the refusal for the name of a queue; null while the feed runs. */
     private @Nullable Function<String, Refusal> ended;
 
     /** One message, and how many more were ready. */
-    public record Got(LeasedMessage message, long remaining) {}
+    public record GetResult(LeasedMessage message, long remaining) {}
 
     /**
      * What can change about the group.
      *
      * @param letsAcceptsWait whether late accepts hold back no other records
      */
-    record Shape(int partitions, boolean hasSingleConsumer, boolean letsAcceptsWait) {
-        static Shape of(int partitions, QueueConfig config) {
-            return new Shape(
+    record GroupSettings(int partitions, boolean hasSingleConsumer, boolean letsAcceptsWait) {
+        static GroupSettings of(int partitions, QueueConfig config) {
+            return new GroupSettings(
                     partitions,
                     config.getOrder() == QueueOrder.QUEUE_ORDER_EXCLUSIVE,
                     !QueuePolicy.keepsOrder(config.getOrder())
@@ -91,21 +91,21 @@ public final class Feed {
         }
     }
 
-    Feed(long groupId, Shape shape, String member, FeedLeaders leaders, FeedExecutor serial) {
+    Feed(long groupId, GroupSettings groupSettings, String member, FeedLeaders leaders, FeedExecutor serial) {
         this.groupId = groupId;
         this.member = member;
         this.leaders = leaders;
         this.serial = serial;
-        roster = new FeedConsumers(member, consumers);
-        rotation = new FeedDispatcher(consumers, wakeUp);
-        reshape(shape);
+        registered = new FeedConsumers(member, consumers);
+        dispatcher = new FeedDispatcher(consumers, wakeUp);
+        updateSettings(groupSettings);
     }
 
-    private void reshape(Shape shape) {
-        consumers.setSingleActive(shape.hasSingleConsumer);
-        letsAcceptsWait = shape.letsAcceptsWait;
-        while (lines.size() < shape.partitions) {
-            lines.add(new LeaderClient(this, lines.size(), serial));
+    private void updateSettings(GroupSettings groupSettings) {
+        consumers.setSingleActive(groupSettings.hasSingleConsumer);
+        letsAcceptsWait = groupSettings.letsAcceptsWait;
+        while (leaderClients.size() < groupSettings.partitions) {
+            leaderClients.add(new LeaderClient(this, leaderClients.size(), serial));
         }
     }
 
@@ -125,13 +125,13 @@ public final class Feed {
                 throw ended.apply(queue.name());
             }
             Candidate candidate = Candidate.newBuilder()
-                    .setId(roster.version() + 1)
+                    .setId(registered.version() + 1)
                     .setPriority(terms.priority())
                     .setSinceMs(WallClock.millis())
                     .build();
             FeedConsumer consumer =
                     new FeedConsumer(candidate, terms, queue, receiver, connection, serial, this::proceed);
-            if (!roster.add(consumer)) {
+            if (!registered.add(consumer)) {
                 throw FeedConsumers.conflict(queue.name());
             }
             return consumer.admitted;
@@ -149,7 +149,7 @@ public final class Feed {
     /** Without a new consumer, two leaders have admitted consumers that exclude each other. Those of this feed give way. */
     void refused(long version) {
         List<FeedConsumer> waiting = waitingUpTo(version);
-        if (!waiting.isEmpty() || version == roster.version()) {
+        if (!waiting.isEmpty() || version == registered.version()) {
             (waiting.isEmpty() ? consumers.all() : waiting).forEach(consumer -> end(consumer, FeedConsumers::conflict));
         }
     }
@@ -162,7 +162,7 @@ public final class Feed {
 
     private CompletableFuture<Void> cancel(FeedConsumer consumer) {
         return patiently(call(() -> remove(consumer)
-                ? allLines(line -> line.whenRecorded(roster.version()))
+                ? allClients(leaderClient -> leaderClient.whenRecorded(registered.version()))
                 : CompletableFuture.completedFuture(null)));
     }
 
@@ -170,7 +170,7 @@ public final class Feed {
         // Another consumer that shares the credit registers again with the next demand.
         consumer.credits.forEach(credit -> credit.forget(wakeUp));
         consumer.stop();
-        return roster.remove(consumer);
+        return registered.remove(consumer);
     }
 
     private void end(FeedConsumer consumer, Function<String, Refusal> cause) {
@@ -180,23 +180,28 @@ public final class Feed {
 
     // ---- messages
 
-    CompletableFuture<Optional<Got>> get(QueueName queue, ConsumerConnection connection) {
+    CompletableFuture<Optional<GetResult>> get(QueueName queue, ConsumerConnection connection) {
         long deadline = serial.nanoTime() + PATIENCE.toNanos();
-        return get(queue, connection, deadline, ThreadLocalRandom.current().nextInt(lines.size()), lines.size());
+        return get(
+                queue,
+                connection,
+                deadline,
+                ThreadLocalRandom.current().nextInt(leaderClients.size()),
+                leaderClients.size());
     }
 
-    private CompletableFuture<Optional<Got>> get(
-            QueueName queue, ConsumerConnection connection, long deadline, int line, int linesLeft) {
+    private CompletableFuture<Optional<GetResult>> get(
+            QueueName queue, ConsumerConnection connection, long deadline, int leaderClient, int linesLeft) {
         return call(() -> ended != null
-                        ? CompletableFuture.<Optional<Got>>failedFuture(ended.apply(queue.name()))
-                        : lines.get(line).get(new PendingGet(queue, connection, deadline, wakeUp)))
+                        ? CompletableFuture.<Optional<GetResult>>failedFuture(ended.apply(queue.name()))
+                        : leaderClients.get(leaderClient).get(new PendingGet(queue, connection, deadline, wakeUp)))
                 .thenCompose(got -> got.isPresent() || linesLeft == 1
                         ? CompletableFuture.completedFuture(got)
-                        : get(queue, connection, deadline, (line + 1) % lines.size(), linesLeft - 1));
+                        : get(queue, connection, deadline, (leaderClient + 1) % leaderClients.size(), linesLeft - 1));
     }
 
     long bytesPerTake() {
-        return Math.max(BYTES_PER_TAKE_MIN, BYTES_IN_FLIGHT / lines.size());
+        return Math.max(BYTES_PER_TAKE_MIN, BYTES_IN_FLIGHT / leaderClients.size());
     }
 
     /**
@@ -234,7 +239,8 @@ public final class Feed {
 
     /** Completes when the settlements so far have taken effect, or no leader has answered for long. It never fails. */
     public CompletableFuture<Void> synced() {
-        return patiently(call(() -> allLines(line -> line.settlements().applied())));
+        return patiently(
+                call(() -> allClients(leaderClient -> leaderClient.settlements().applied())));
     }
 
     // ---- tasks
@@ -250,36 +256,36 @@ public final class Feed {
 
     /** Makes the calls that are due. They leave together, so that they can share an entry. */
     void proceed() {
-        if (areSettlingsDue || lines.stream().anyMatch(LeaderClient::expectsEntry)) {
+        if (areSettlingsDue || leaderClients.stream().anyMatch(LeaderClient::expectsEntry)) {
             collectSettlings();
         }
-        WakeUps.together(this::proceedInLines);
+        WakeUps.together(this::proceedInClients);
     }
 
     /** No partition is always the first to ask for credit. */
-    private void proceedInLines() {
-        int count = lines.size();
-        int first = firstLine;
+    private void proceedInClients() {
+        int count = leaderClients.size();
+        int first = firstClient;
         for (int i = 0; i < count; i++) {
-            LeaderClient line = lines.get((first + i) % count);
+            LeaderClient leaderClient = leaderClients.get((first + i) % count);
             if (ended == null) {
-                line.proceed();
+                leaderClient.proceed();
             } else {
-                line.close(ended);
+                leaderClient.close(ended);
             }
         }
     }
 
     /** The line has begun a take, so the next one is the first to ask for credit. */
     void took(int partition) {
-        firstLine = partition + 1;
+        firstClient = partition + 1;
     }
 
     private void collectSettlings() {
         areSettlingsDue = false;
         waitingAccepts.set(0); // first, so that an accept which stays behind sets a timer
         for (Settling settling = settlings.poll(); settling != null; settling = settlings.poll()) {
-            settling.message().line.settlements().add(settling);
+            settling.message().leaderClient.settlements().add(settling);
             if (settling.returns()) {
                 freeCredit(settling);
             }
@@ -291,23 +297,25 @@ public final class Feed {
      *
      * @param whenIdle runs if the feed has no consumers and no leases, and the leaders know that
      */
-    void tick(Shape shape, Runnable whenIdle) {
+    void tick(GroupSettings groupSettings, Runnable whenIdle) {
         serial.run(() -> {
-            reshape(shape);
+            updateSettings(groupSettings);
             long now = serial.nanoTime();
             waitingUpTo(Long.MAX_VALUE).stream()
                     .filter(consumer -> now - consumer.sinceNanos > PATIENCE.toNanos())
                     .forEach(consumer -> end(consumer, Feed::noLeader));
-            lines.forEach(LeaderClient::refuseLateGets);
+            leaderClients.forEach(LeaderClient::refuseLateGets);
             proceed();
-            if (roster.isEmpty() && lines.stream().allMatch(LeaderClient::isIdle)) {
+            if (registered.isEmpty() && leaderClients.stream().allMatch(LeaderClient::isIdle)) {
                 whenIdle.run();
             }
         });
     }
 
     RollCallResponse rollCall(int partition) {
-        return partition < lines.size() ? lines.get(partition).rollCall() : RollCallResponse.getDefaultInstance();
+        return partition < leaderClients.size()
+                ? leaderClients.get(partition).rollCall()
+                : RollCallResponse.getDefaultInstance();
     }
 
     /** Ends the consumers, and forgets the leases. */
@@ -330,8 +338,8 @@ public final class Feed {
         return result;
     }
 
-    private CompletableFuture<Void> allLines(Function<LeaderClient, CompletableFuture<Void>> each) {
-        return CompletableFuture.allOf(lines.stream().map(each).toArray(CompletableFuture[]::new));
+    private CompletableFuture<Void> allClients(Function<LeaderClient, CompletableFuture<Void>> each) {
+        return CompletableFuture.allOf(leaderClients.stream().map(each).toArray(CompletableFuture[]::new));
     }
 
     private static CompletableFuture<Void> patiently(CompletableFuture<Void> work) {

@@ -53,7 +53,7 @@ final class FeedCoordinator {
             TakeResponse.newBuilder().setNeedsHeld(true).build();
 
     /** The rest of the node. */
-    interface Surroundings {
+    interface Context {
         /** The group with its current settings. */
         GroupRow group();
 
@@ -70,10 +70,10 @@ final class FeedCoordinator {
 
     private final long groupId;
     private final PartitionReplica replica;
-    private final Surroundings node;
+    private final Context node;
     private final FeedExecutor serial;
-    private final FeedStates seats = new FeedStates();
-    private final FeedScheduler turns;
+    private final FeedStates feedStates = new FeedStates();
+    private final FeedScheduler scheduler;
 
     /** Calls that wait for the roll call. */
     private final List<Runnable> delayed = new ArrayList<>();
@@ -87,12 +87,12 @@ final class FeedCoordinator {
     /** The seat that has the turn of an exclusive group at the coordinator. */
     private @Nullable FeedState active;
 
-    FeedCoordinator(long groupId, PartitionReplica replica, Surroundings node, FeedExecutor serial) {
+    FeedCoordinator(long groupId, PartitionReplica replica, Context node, FeedExecutor serial) {
         this.groupId = groupId;
         this.replica = replica;
         this.node = node;
         this.serial = serial;
-        turns = new FeedScheduler(new Coordinator(), serial);
+        scheduler = new FeedScheduler(new QueueSource(), serial);
         usedNanos = serial.nanoTime();
     }
 
@@ -103,20 +103,20 @@ final class FeedCoordinator {
     CompletableFuture<AttendResponse> attend(AttendRequest request) {
         return call(() -> {
             Attendance attendance = request.getAttendance();
-            FeedState seat = seats.of(attendance.getMember());
-            if (request.getPartition() == 0 && seats.conflicts(attendance)) {
+            FeedState feedState = feedStates.of(attendance.getMember());
+            if (request.getPartition() == 0 && feedStates.conflicts(attendance)) {
                 return CompletableFuture.completedFuture(
                         AttendResponse.newBuilder().setConflict(true).build());
             }
-            if (attendance.getVersion() >= seat.attendance.getVersion()) {
-                noteDemand(seat, attendance);
-                seat.attendance = attendance;
+            if (attendance.getVersion() >= feedState.attendance.getVersion()) {
+                noteDemand(feedState, attendance);
+                feedState.attendance = attendance;
             }
             hadConsumers |= request.getConsumerLeft();
             CompletableFuture<?> noted = consumersChanged();
             CompletableFuture<Boolean> isReconciled = request.hasHeld()
-                    ? reconcile(seat, request.getHeld())
-                    : CompletableFuture.completedFuture(seat.isReconciled);
+                    ? reconcile(feedState, request.getHeld())
+                    : CompletableFuture.completedFuture(feedState.isReconciled);
             return noted.thenCombine(
                     isReconciled,
                     (ok, is) -> AttendResponse.newBuilder().setNeedsHeld(!is).build());
@@ -124,38 +124,38 @@ final class FeedCoordinator {
     }
 
     /** A new consumer gets the records that arrive before its first request, even if they would expire at once. */
-    private void noteDemand(FeedState seat, Attendance next) {
+    private void noteDemand(FeedState feedState, Attendance next) {
         MemberDemand demand = replica.queues().coordinator().demand();
         if (next.getConsumers() == 0) {
-            demand.left(groupId, seat.member);
-        } else if (next.getConsumers() > seat.attendance.getConsumers()) {
-            demand.expect(groupId, seat.member);
+            demand.left(groupId, feedState.member);
+        } else if (next.getConsumers() > feedState.attendance.getConsumers()) {
+            demand.expect(groupId, feedState.member);
         }
     }
 
     /** Releases the leases whose answers the feed has never received. Completes with false if a later list has replaced this one. */
-    private CompletableFuture<Boolean> reconcile(FeedState seat, HeldLeases held) {
-        if (held.getEpoch() <= seat.epoch) {
+    private CompletableFuture<Boolean> reconcile(FeedState feedState, HeldLeases held) {
+        if (held.getEpoch() <= feedState.epoch) {
             return CompletableFuture.completedFuture(false);
         }
-        seat.epoch = held.getEpoch();
-        seat.isReconciled = false;
-        turns.end((other, take) -> other == seat);
+        feedState.epoch = held.getEpoch();
+        feedState.isReconciled = false;
+        scheduler.end((other, take) -> other == feedState);
         long begunTerm = term;
         CompletableFuture<Void> released =
-                seat.busy.thenCompose(ok -> barrier()).thenCompose(ok -> releaseUnknown(seat, held));
-        seat.busyWith(released);
+                feedState.busy.thenCompose(ok -> barrier()).thenCompose(ok -> releaseUnknown(feedState, held));
+        feedState.busyWith(released);
         return released.thenApplyAsync(
                 ok -> {
-                    boolean isCurrent = seat.epoch == held.getEpoch() && term == begunTerm;
-                    seat.isReconciled |= isCurrent;
+                    boolean isCurrent = feedState.epoch == held.getEpoch() && term == begunTerm;
+                    feedState.isReconciled |= isCurrent;
                     return isCurrent;
                 },
                 serial::execute);
     }
 
-    private CompletableFuture<Void> releaseUnknown(FeedState seat, HeldLeases held) {
-        List<LeasedRange> unknown = kept().leasesOf(holder(seat), held.getLeasesList());
+    private CompletableFuture<Void> releaseUnknown(FeedState feedState, HeldLeases held) {
+        List<LeasedRange> unknown = kept().leasesOf(holder(feedState), held.getLeasesList());
         return unknown.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : replica.queues().whenActive().thenCompose(ok -> kept().release(groupId, unknown, true));
@@ -163,36 +163,36 @@ final class FeedCoordinator {
 
     CompletableFuture<TakeResponse> take(TakeRequest request) {
         return call(() -> {
-            FeedState seat = seats.of(request.getMember());
-            if (!seat.isReconciled || seat.epoch != request.getEpoch()) {
+            FeedState feedState = feedStates.of(request.getMember());
+            if (!feedState.isReconciled || feedState.epoch != request.getEpoch()) {
                 return CompletableFuture.completedFuture(NEEDS_HELD);
             }
-            if (isOutdated(seat, request)) {
+            if (isOutdated(feedState, request)) {
                 return CompletableFuture.completedFuture(TakeResponse.getDefaultInstance());
             }
             usedNanos = serial.nanoTime();
-            CompletableFuture<List<LeasedRecord>> leased = turns.take(seat, request);
-            seat.busyWith(leased);
+            CompletableFuture<List<LeasedRecord>> leased = scheduler.take(feedState, request);
+            feedState.busyWith(leased);
             return leased.handle((records, failure) -> {
                 if (failure == null) {
-                    return response(seat, request, records);
+                    return response(feedState, request, records);
                 }
                 long needed = AcquireTerms.neededBytes(failure);
                 if (needed == 0) {
                     throw new CompletionException(failure);
                 }
-                return response(seat, request, List.of()).toBuilder()
+                return response(feedState, request, List.of()).toBuilder()
                         .setNeededBytes(needed)
                         .build();
             });
         });
     }
 
-    private static boolean isOutdated(FeedState seat, TakeRequest take) {
-        return take.getMode() != TakeMode.TAKE_MODE_GET && take.getVersion() < seat.attendance.getVersion();
+    private static boolean isOutdated(FeedState feedState, TakeRequest take) {
+        return take.getMode() != TakeMode.TAKE_MODE_GET && take.getVersion() < feedState.attendance.getVersion();
     }
 
-    private TakeResponse response(FeedState seat, TakeRequest request, List<LeasedRecord> records) {
+    private TakeResponse response(FeedState feedState, TakeRequest request, List<LeasedRecord> records) {
         TakeResponse.Builder response = TakeResponse.newBuilder();
         for (LeasedRecord leased : records) {
             response.addRecords(TakenRecord.newBuilder()
@@ -201,14 +201,15 @@ final class FeedCoordinator {
                     .setDelivered(leased.delivered())
                     .setRecord(RecordConversion.toApi(leased.record())));
         }
-        if (isExclusive() && seat != active) {
-            kept().left(holder(seat)); // a get takes the turn even if it finds nothing
+        if (isExclusive() && feedState != active) {
+            kept().left(holder(feedState)); // a get takes the turn even if it finds nothing
         }
         if (records.isEmpty()) {
             return response.build();
         }
         if (isExclusive()) {
-            response.setActiveId(seat == active ? seat.attendance.getCandidate().getId() : Feed.NOBODY);
+            response.setActiveId(
+                    feedState == active ? feedState.attendance.getCandidate().getId() : Feed.NOBODY);
         }
         return request.getMode() == TakeMode.TAKE_MODE_GET
                 ? response.setRemaining(progress().getReady()).build()
@@ -230,12 +231,12 @@ final class FeedCoordinator {
     private CompletableFuture<QueueCounts> countNow(boolean isUse) {
         return call(() -> {
             long now = serial.nanoTime();
-            usedNanos = isUse || seats.consumers() > 0 ? now : usedNanos;
+            usedNanos = isUse || feedStates.consumers() > 0 ? now : usedNanos;
             QueuePartition progress = progress();
             return CompletableFuture.completedFuture(QueueCounts.newBuilder()
                     .setReady(progress.getReady())
                     .setHeld(progress.getLeased())
-                    .setConsumers(seats.consumers())
+                    .setConsumers(feedStates.consumers())
                     .setUnusedFor(Durations.fromNanos(now - usedNanos))
                     .build());
         });
@@ -262,7 +263,7 @@ final class FeedCoordinator {
     private CompletableFuture<Boolean> sealIfUnused(SealQueueRequest request, QueueSeal seal) {
         return call(() -> {
             long unusedMs = TimeUnit.NANOSECONDS.toMillis(serial.nanoTime() - usedNanos);
-            if (request.hasUnusedMs() && (seats.consumers() > 0 || unusedMs < request.getUnusedMs())) {
+            if (request.hasUnusedMs() && (feedStates.consumers() > 0 || unusedMs < request.getUnusedMs())) {
                 return CompletableFuture.completedFuture(false);
             }
             CompletableFuture<?> written = replica.queues().seal(groupId, seal, term);
@@ -280,16 +281,16 @@ final class FeedCoordinator {
     void tick() {
         serial.run(() -> {
             if (!isCallingRoll) {
-                seats.all().forEach(seat -> seat.silentTicks++);
+                feedStates.all().forEach(feedState -> feedState.silentTicks++);
                 removeGone();
-                turns.endOlderThan(WAIT);
+                scheduler.endOlderThan(WAIT);
             }
         });
     }
 
     /** Sends the waiting feeds away, because this node no longer leads, or the group was deleted. */
     void close() {
-        serial.run(() -> turns.end((seat, take) -> true));
+        serial.run(() -> scheduler.end((feedState, take) -> true));
     }
 
     // ---- the feeds
@@ -322,8 +323,8 @@ final class FeedCoordinator {
     private void callRoll() {
         term = replica.queues().term();
         isCallingRoll = true;
-        seats.all().forEach(seat -> seat.isReconciled = false);
-        turns.end((seat, take) -> true);
+        feedStates.all().forEach(feedState -> feedState.isReconciled = false);
+        scheduler.end((feedState, take) -> true);
         // After a restart, the messages of the earlier process come before later ones.
         CompletableFuture<Void> released =
                 barrier().thenCompose(ok -> node.releaseGone(replica.queues())).exceptionally(leftToTheSweep -> null);
@@ -341,28 +342,28 @@ final class FeedCoordinator {
 
     private void answered(int nodeId, RollCallResponse answer) {
         Attendance attendance = answer.getAttendance();
-        for (FeedState seat : seats.all()) {
-            FeedName name = FeedName.parse(seat.member);
-            if (name != null && name.node() == nodeId && !seat.member.equals(attendance.getMember())) {
-                seat.attendance = Attendance.getDefaultInstance();
+        for (FeedState feedState : feedStates.all()) {
+            FeedName name = FeedName.parse(feedState.member);
+            if (name != null && name.node() == nodeId && !feedState.member.equals(attendance.getMember())) {
+                feedState.attendance = Attendance.getDefaultInstance();
             }
         }
         if (answer.hasAttendance()) {
-            FeedState seat = seats.of(attendance.getMember());
-            if (attendance.getVersion() >= seat.attendance.getVersion()) {
-                seat.attendance = attendance;
+            FeedState feedState = feedStates.of(attendance.getMember());
+            if (attendance.getVersion() >= feedState.attendance.getVersion()) {
+                feedState.attendance = attendance;
                 if (answer.getActive()) {
-                    seats.resume(seat);
+                    feedStates.resume(feedState);
                 }
             }
         }
     }
 
     private void removeGone() {
-        for (FeedState seat : seats.all()) {
-            if (seat.silentTicks > SILENT_TICKS_MAX || node.isGone(seat.member)) {
-                seats.remove(seat);
-                turns.end((other, take) -> other == seat);
+        for (FeedState feedState : feedStates.all()) {
+            if (feedState.silentTicks > SILENT_TICKS_MAX || node.isGone(feedState.member)) {
+                feedStates.remove(feedState);
+                scheduler.end((other, take) -> other == feedState);
                 consumersChanged();
             }
         }
@@ -371,12 +372,12 @@ final class FeedCoordinator {
     /** Completes when the consequences are carried out. It never fails. */
     private CompletableFuture<?> consumersChanged() {
         FeedState before = active;
-        active = seats.active();
-        turns.end(FeedCoordinator::isOutdated);
+        active = feedStates.active();
+        scheduler.end(FeedCoordinator::isOutdated);
         if (before != null && before != active) {
             before.busy.thenRun(() -> kept().left(holder(before)));
         }
-        boolean hasConsumers = seats.consumers() > 0;
+        boolean hasConsumers = feedStates.consumers() > 0;
         boolean hasLastLeft = hadConsumers && !hasConsumers;
         usedNanos = hadConsumers || hasConsumers ? serial.nanoTime() : usedNanos;
         hadConsumers = hasConsumers;
@@ -401,11 +402,11 @@ final class FeedCoordinator {
         return replica.queues().coordinator().kept();
     }
 
-    private NonExpiringLeases.Holder holder(FeedState seat) {
-        return new NonExpiringLeases.Holder(groupId, seat.member);
+    private NonExpiringLeases.Holder holder(FeedState feedState) {
+        return new NonExpiringLeases.Holder(groupId, feedState.member);
     }
 
-    private final class Coordinator implements FeedScheduler.Source {
+    private final class QueueSource implements FeedScheduler.Source {
         @Override
         public CompletableFuture<List<LeasedRecord>> acquire(String member, AcquireTerms terms, boolean early) {
             return GrpcFutures.outsideRequest(
@@ -423,8 +424,8 @@ final class FeedCoordinator {
         }
 
         @Override
-        public boolean mayTake(FeedState seat) {
-            return seat == active || !isExclusive();
+        public boolean mayTake(FeedState feedState) {
+            return feedState == active || !isExclusive();
         }
 
         @Override

@@ -54,7 +54,7 @@ final class FeedCoordinators {
     private final Function<RollCallRequest, RollCallResponse> ownFeeds;
     private final Function<GroupRow, CompletableFuture<?>> deleteQueue;
     private final Timer timer;
-    private final Map<Place, FeedCoordinator> desks = new ConcurrentHashMap<>();
+    private final Map<Place, FeedCoordinator> coordinators = new ConcurrentHashMap<>();
     /** Ids of the sealed groups that {@link #tick} is deleting. */
     private final Set<Long> deleting = ConcurrentHashMap.newKeySet();
 
@@ -89,12 +89,12 @@ final class FeedCoordinators {
     }
 
     CompletableFuture<AttendResponse> attend(AttendRequest request) {
-        return deskFor(request.getAttendance().getMember(), request.getGroupId(), request.getPartition())
+        return coordinatorFor(request.getAttendance().getMember(), request.getGroupId(), request.getPartition())
                 .attend(request);
     }
 
     CompletableFuture<TakeResponse> take(TakeRequest request) {
-        return deskFor(request.getMember(), request.getGroupId(), request.getPartition())
+        return coordinatorFor(request.getMember(), request.getGroupId(), request.getPartition())
                 .take(request)
                 .thenApply(taken -> {
                     queues.countAcquired(taken.getRecordsCount());
@@ -103,25 +103,26 @@ final class FeedCoordinators {
     }
 
     CompletableFuture<CountQueueResponse> count(CountQueueRequest request) {
-        FeedCoordinator desk = desk(request.getGroupId(), request.getPartition());
-        return count(desk, request)
+        FeedCoordinator coordinator = coordinator(request.getGroupId(), request.getPartition());
+        return count(coordinator, request)
                 .thenApply(counts ->
                         CountQueueResponse.newBuilder().setCounts(counts).build());
     }
 
-    private CompletableFuture<QueueCounts> count(FeedCoordinator desk, CountQueueRequest request) {
+    private CompletableFuture<QueueCounts> count(FeedCoordinator coordinator, CountQueueRequest request) {
         if (request.getClosesIfEmpty()) {
-            return countAndClose(desk);
+            return countAndClose(coordinator);
         }
-        return request.getOnlyUse() ? desk.use() : desk.counts(request.getIsUse());
+        return request.getOnlyUse() ? coordinator.use() : coordinator.counts(request.getIsUse());
     }
 
-    private CompletableFuture<QueueCounts> countAndClose(FeedCoordinator desk) {
-        PartitionReplica replica = desk.replica();
+    private CompletableFuture<QueueCounts> countAndClose(FeedCoordinator coordinator) {
+        PartitionReplica replica = coordinator.replica();
         Runnable reopen = queues.closing().hold(replica.group().group());
         long stable = replica.stableOffset();
         long undecided = replica.highWatermark() - stable;
-        return desk.counts(false)
+        return coordinator
+                .counts(false)
                 .thenApply(counts -> counts.toBuilder()
                         .setReady(counts.getReady() + undecided)
                         .build())
@@ -133,49 +134,46 @@ final class FeedCoordinators {
     }
 
     CompletableFuture<SealQueueResponse> seal(SealQueueRequest request) {
-        return desk(request.getGroupId(), 0)
+        return coordinator(request.getGroupId(), 0)
                 .seal(request)
                 .thenApply(isSealed ->
                         SealQueueResponse.newBuilder().setSealed(isSealed).build());
     }
 
-    private FeedCoordinator deskFor(String member, long groupId, int partition) {
-        FeedCoordinator desk = desk(groupId, partition);
-        gone.called(desk.replica().group().group(), new NonExpiringLeases.Holder(groupId, member));
-        return desk;
+    private FeedCoordinator coordinatorFor(String member, long groupId, int partition) {
+        FeedCoordinator coordinator = coordinator(groupId, partition);
+        gone.called(coordinator.replica().group().group(), new NonExpiringLeases.Holder(groupId, member));
+        return coordinator;
     }
 
-    private FeedCoordinator desk(long groupId, int partition) {
+    private FeedCoordinator coordinator(long groupId, int partition) {
         GroupRow group = state.queueGroup(groupId);
         PartitionReplica replica = queues.leader(group, partition);
         Place place = new Place(groupId, partition);
-        FeedCoordinator known = desks.get(place);
+        FeedCoordinator known = coordinators.get(place);
         if (known != null && known.replica() == replica) {
             return known;
         }
-        if (known != null && desks.remove(place, known)) {
+        if (known != null && coordinators.remove(place, known)) {
             known.close();
         }
-        return desks.computeIfAbsent(
+        return coordinators.computeIfAbsent(
                 place,
                 absent -> new FeedCoordinator(
-                        groupId,
-                        replica,
-                        new Surroundings(group, partition),
-                        new FeedExecutor(node.executor(), timer)));
+                        groupId, replica, new Context(group, partition), new FeedExecutor(node.executor(), timer)));
     }
 
     /** Call it about once per second. */
     void tick() {
-        desks.forEach((place, desk) -> {
-            GroupId partition = desk.replica().group().group();
+        coordinators.forEach((place, coordinator) -> {
+            GroupId partition = coordinator.replica().group().group();
             // A partition that hibernates or wakes up has no ready leader for a moment, and keeps its desks.
             if (state.image().groups().get(place.groupId) != null
-                    && state.replica(partition) == desk.replica()
+                    && state.replica(partition) == coordinator.replica()
                     && state.leader(partition) == state.nodeId()) {
-                desk.tick();
-            } else if (desks.remove(place, desk)) {
-                desk.close();
+                coordinator.tick();
+            } else if (coordinators.remove(place, coordinator)) {
+                coordinator.close();
             }
         });
         state.openReplicas().forEach(this::deleteSealed);
@@ -193,11 +191,11 @@ final class FeedCoordinators {
         }
     }
 
-    private final class Surroundings implements FeedCoordinator.Surroundings {
+    private final class Context implements FeedCoordinator.Context {
         private final GroupRow first;
         private final int partition;
 
-        Surroundings(GroupRow first, int partition) {
+        Context(GroupRow first, int partition) {
             this.first = first;
             this.partition = partition;
         }
@@ -247,18 +245,19 @@ final class FeedCoordinators {
          */
         @Override
         public CompletableFuture<?> lastConsumerLeft() {
-            FeedCoordinator desk = desks.get(new Place(first.getGroupId(), partition));
+            FeedCoordinator coordinator = coordinators.get(new Place(first.getGroupId(), partition));
             DeclaredQueue queue = state.image().namespaces().queueOf(first);
             if (partition != 0
-                    || desk == null
+                    || coordinator == null
                     || queue == null
                     || !queue.getDeclaration().getAutoDelete()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Boolean> isUnused = FutureFailures.caught(() -> state.image()
-                            .supports(FeatureLevel.THIRD)
-                    ? desk.seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
-                    : desk.counts(false).thenApply(counts -> counts.getConsumers() == 0));
+            CompletableFuture<Boolean> isUnused =
+                    FutureFailures.caught(() -> state.image().supports(FeatureLevel.THIRD)
+                            ? coordinator.seal(
+                                    SealQueueRequest.newBuilder().setUnusedMs(0).build())
+                            : coordinator.counts(false).thenApply(counts -> counts.getConsumers() == 0));
             return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
                 LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
                 timer.schedule(this::lastConsumerLeft, RETRY_NANOS);

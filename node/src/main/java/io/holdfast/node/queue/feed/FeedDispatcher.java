@@ -77,7 +77,7 @@ final class FeedDispatcher {
         consumers.sortReady(Comparator.comparingLong(consumer -> consumer.idleNanos(nowNanos)));
     }
 
-    /** Takes the credit of a demand, as far as it is still there. {@link #deal} gives back what is left of it. */
+    /** Takes the credit of a demand, as far as it is still there. {@link #dispatch} gives back what is left of it. */
     Map<Credit, Integer> reserve(Demand demand) {
         Map<Credit, Integer> reserved = new IdentityHashMap<>(4);
         demand.credits.forEach((credit, wanted) -> reserved.put(credit, credit.take(wanted, whenFree)));
@@ -91,7 +91,7 @@ final class FeedDispatcher {
      * @param give adds a record to the outbox of a consumer
      * @return the number of records given
      */
-    int deal(
+    int dispatch(
             List<TakenRecord> records,
             Reservation memory,
             Map<Credit, Integer> reserved,
@@ -104,7 +104,7 @@ final class FeedDispatcher {
         Iterator<TakenRecord> next = records.iterator();
         int given = consumers.distribute(records.size(), consumer -> {
             boolean hadRoom = !needsRoom || consumer.hasRoom() || served.contains(consumer);
-            boolean takes = hadRoom && takesPart.test(consumer) && pay(consumer, pool);
+            boolean takes = hadRoom && takesPart.test(consumer) && takeCredit(consumer, pool);
             if (takes) {
                 give.accept(consumer, next.next());
                 served.add(consumer);
@@ -125,7 +125,7 @@ final class FeedDispatcher {
     }
 
     /** Takes one from each credit of the consumer, or nothing. */
-    private boolean pay(FeedConsumer consumer, Map<Credit, Integer> pool) {
+    private boolean takeCredit(FeedConsumer consumer, Map<Credit, Integer> pool) {
         List<Credit> credits = consumer.credits;
         for (Credit credit : credits) {
             if (pool.getOrDefault(credit, 0) == 0) {

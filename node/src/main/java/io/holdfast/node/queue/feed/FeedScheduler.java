@@ -29,9 +29,10 @@ final class FeedScheduler {
 
     private static final int IN_VAIN_MAX = 3;
 
-    private static final Comparator<Taker> ORDER = Comparator.<Taker>comparingInt(taker -> taker.request.getPriority())
+    private static final Comparator<PendingTake> ORDER = Comparator.<PendingTake>comparingInt(
+                    pending -> pending.request.getPriority())
             .reversed()
-            .thenComparingLong(taker -> taker.seat.servedTurn);
+            .thenComparingLong(pending -> pending.feedState.servedTurn);
 
     /** The leader's side of the group in the partition. Its methods do not throw. */
     interface Source {
@@ -42,7 +43,7 @@ final class FeedScheduler {
         void endWait(CompletableFuture<List<LeasedRecord>> wait);
 
         /** Whether the feed may get records for its consumers. */
-        boolean mayTake(FeedState seat);
+        boolean mayTake(FeedState feedState);
 
         /** Whether a feed can be at a limit of its own. It must then not keep the others waiting. */
         boolean limitsMembers();
@@ -50,16 +51,16 @@ final class FeedScheduler {
 
     private final Source source;
     private final FeedExecutor serial;
-    private final List<Taker> takers = new ArrayList<>();
+    private final List<PendingTake> pendingTakes = new ArrayList<>();
 
     private long turn;
 
     /** The call that has left its feed with credit, until the feed asks again. */
-    private @Nullable Taker returning;
+    private @Nullable PendingTake returning;
 
     /** One call of a feed. */
-    private static final class Taker {
-        final FeedState seat;
+    private static final class PendingTake {
+        final FeedState feedState;
         final TakeRequest request;
         final long sinceNanos;
         final CompletableFuture<List<LeasedRecord>> result = new CompletableFuture<>();
@@ -77,8 +78,8 @@ final class FeedScheduler {
         /** Its feed reserves memory for the next record, and keeps its turn meanwhile. */
         boolean isReserving;
 
-        Taker(FeedState seat, TakeRequest request, long sinceNanos) {
-            this.seat = seat;
+        PendingTake(FeedState feedState, TakeRequest request, long sinceNanos) {
+            this.feedState = feedState;
             this.request = request;
             this.sinceNanos = sinceNanos;
         }
@@ -97,116 +98,116 @@ final class FeedScheduler {
         this.serial = serial;
     }
 
-    CompletableFuture<List<LeasedRecord>> take(FeedState seat, TakeRequest request) {
-        Taker taker = new Taker(seat, request, serial.nanoTime());
-        if (returning != null && returning.seat == seat) {
+    CompletableFuture<List<LeasedRecord>> take(FeedState feedState, TakeRequest request) {
+        PendingTake pending = new PendingTake(feedState, request, serial.nanoTime());
+        if (returning != null && returning.feedState == feedState) {
             returning = null;
         }
-        takers.add(taker);
+        pendingTakes.add(pending);
         if (request.getMode() != TakeMode.TAKE_MODE_WAIT) {
-            taker.isEnding = true;
-            if (request.getMode() == TakeMode.TAKE_MODE_GET || isAllowed(taker, topPriority())) {
-                acquire(taker);
+            pending.isEnding = true;
+            if (request.getMode() == TakeMode.TAKE_MODE_GET || isAllowed(pending, topPriority())) {
+                acquire(pending);
             } else {
-                answer(taker, List.of());
+                answer(pending, List.of());
             }
         }
         serve();
-        return taker.result;
+        return pending.result;
     }
 
     /** Answers calls as soon as possible, with or without records. */
     void end(BiPredicate<FeedState, TakeRequest> which) {
-        endIf(taker -> which.test(taker.seat, taker.request));
+        endIf(pending -> which.test(pending.feedState, pending.request));
     }
 
     void endOlderThan(Duration wait) {
         long now = serial.nanoTime();
-        endIf(taker -> now - taker.sinceNanos >= wait.toNanos());
+        endIf(pending -> now - pending.sinceNanos >= wait.toNanos());
     }
 
-    private void endIf(Predicate<Taker> which) {
-        for (Taker taker : takers.stream().filter(which).toList()) {
-            taker.isEnding = true;
-            if (taker.isBusy) {
-                interrupt(taker);
+    private void endIf(Predicate<PendingTake> which) {
+        for (PendingTake pending : pendingTakes.stream().filter(which).toList()) {
+            pending.isEnding = true;
+            if (pending.isBusy) {
+                interrupt(pending);
             } else {
-                answer(taker, List.of());
+                answer(pending, List.of());
             }
         }
         serve();
     }
 
     private void serve() {
-        takers.sort(ORDER);
+        pendingTakes.sort(ORDER);
         int priority = topPriority();
         boolean isFirst = returning == null || !returning.isReserving;
-        for (Taker taker : takers) {
-            if (taker.isEnding) {
+        for (PendingTake pending : pendingTakes) {
+            if (pending.isEnding) {
                 continue;
             }
-            if (source.limitsMembers() ? source.mayTake(taker.seat) : isFirst && isAllowed(taker, priority)) {
+            if (source.limitsMembers() ? source.mayTake(pending.feedState) : isFirst && isAllowed(pending, priority)) {
                 isFirst = false;
-                if (!taker.isBusy) {
-                    await(taker);
+                if (!pending.isBusy) {
+                    await(pending);
                 }
             } else {
-                interrupt(taker);
+                interrupt(pending);
             }
         }
     }
 
-    private boolean isAllowed(Taker taker, int topPriority) {
-        return source.mayTake(taker.seat) && taker.request.getPriority() >= topPriority;
+    private boolean isAllowed(PendingTake pending, int topPriority) {
+        return source.mayTake(pending.feedState) && pending.request.getPriority() >= topPriority;
     }
 
     private int topPriority() {
-        int top = returning != null && source.mayTake(returning.seat)
+        int top = returning != null && source.mayTake(returning.feedState)
                 ? returning.request.getPriority()
                 : Integer.MIN_VALUE;
-        for (Taker taker : takers) {
-            if (!taker.isEnding && source.mayTake(taker.seat)) {
-                top = Math.max(top, taker.request.getPriority());
+        for (PendingTake pending : pendingTakes) {
+            if (!pending.isEnding && source.mayTake(pending.feedState)) {
+                top = Math.max(top, pending.request.getPriority());
             }
         }
         return top;
     }
 
-    private void interrupt(Taker taker) {
-        CompletableFuture<List<LeasedRecord>> wait = taker.wait;
-        taker.wait = null;
+    private void interrupt(PendingTake pending) {
+        CompletableFuture<List<LeasedRecord>> wait = pending.wait;
+        pending.wait = null;
         if (wait != null) {
             source.endWait(wait);
         }
     }
 
-    private void await(Taker taker) {
-        CompletableFuture<List<LeasedRecord>> wait = source.whenReady(taker.seat.member, taker.terms());
-        taker.isBusy = true;
-        taker.wait = wait;
+    private void await(PendingTake pending) {
+        CompletableFuture<List<LeasedRecord>> wait = source.whenReady(pending.feedState.member, pending.terms());
+        pending.isBusy = true;
+        pending.wait = wait;
         after(wait, (records, failure) -> {
-            boolean wasInterrupted = taker.wait == null;
-            taker.wait = null;
+            boolean wasInterrupted = pending.wait == null;
+            pending.wait = null;
             if (records.isEmpty() && wasInterrupted) {
-                rest(taker);
+                rest(pending);
             } else if (records.isEmpty() && failure == null) {
-                acquire(taker);
+                acquire(pending);
             } else {
-                finish(taker, records, failure);
+                finish(pending, records, failure);
             }
         });
     }
 
-    private void acquire(Taker taker) {
-        taker.isBusy = true;
-        boolean early = taker.request.getMode() != TakeMode.TAKE_MODE_GET;
-        after(source.acquire(taker.seat.member, taker.terms(), early), (records, failure) -> {
+    private void acquire(PendingTake pending) {
+        pending.isBusy = true;
+        boolean early = pending.request.getMode() != TakeMode.TAKE_MODE_GET;
+        after(source.acquire(pending.feedState.member, pending.terms(), early), (records, failure) -> {
             if (!records.isEmpty() || failure != null) {
-                finish(taker, records, failure);
-            } else if (++taker.inVain > IN_VAIN_MAX) {
-                serial.schedule(() -> rest(taker), PAUSE_NANOS);
+                finish(pending, records, failure);
+            } else if (++pending.inVain > IN_VAIN_MAX) {
+                serial.schedule(() -> rest(pending), PAUSE_NANOS);
             } else {
-                rest(taker);
+                rest(pending);
             }
         });
     }
@@ -230,41 +231,41 @@ final class FeedScheduler {
         });
     }
 
-    private void rest(Taker taker) {
-        taker.isBusy = false;
-        if (taker.isEnding) {
-            answer(taker, List.of());
+    private void rest(PendingTake pending) {
+        pending.isBusy = false;
+        if (pending.isEnding) {
+            answer(pending, List.of());
         }
         serve();
     }
 
-    private void finish(Taker taker, List<LeasedRecord> records, @Nullable Throwable failure) {
+    private void finish(PendingTake pending, List<LeasedRecord> records, @Nullable Throwable failure) {
         if (failure != null) {
-            takers.remove(taker);
+            pendingTakes.remove(pending);
             if (AcquireTerms.neededBytes(failure) > 0
-                    && taker.request.getMode() != TakeMode.TAKE_MODE_GET
-                    && !takers.isEmpty()) {
-                taker.isReserving = true;
-                expect(taker);
+                    && pending.request.getMode() != TakeMode.TAKE_MODE_GET
+                    && !pendingTakes.isEmpty()) {
+                pending.isReserving = true;
+                expect(pending);
             }
-            taker.result.completeExceptionally(failure);
+            pending.result.completeExceptionally(failure);
         } else {
-            taker.seat.servedTurn = ++turn;
-            awaitReturn(taker, records.size());
-            answer(taker, records);
+            pending.feedState.servedTurn = ++turn;
+            awaitReturn(pending, records.size());
+            answer(pending, records);
         }
         serve();
     }
 
-    private void awaitReturn(Taker served, int records) {
+    private void awaitReturn(PendingTake served, int records) {
         TakeRequest request = served.request;
         if ((records < request.getRecordsMax() || request.getWantsMore())
-                && takers.stream().anyMatch(other -> other.request.getPriority() < request.getPriority())) {
+                && pendingTakes.stream().anyMatch(other -> other.request.getPriority() < request.getPriority())) {
             expect(served);
         }
     }
 
-    private void expect(Taker served) {
+    private void expect(PendingTake served) {
         returning = served;
         serial.schedule(
                 () -> {
@@ -276,8 +277,8 @@ final class FeedScheduler {
                 RETURN_NANOS);
     }
 
-    private void answer(Taker taker, List<LeasedRecord> records) {
-        takers.remove(taker);
-        taker.result.complete(records);
+    private void answer(PendingTake pending, List<LeasedRecord> records) {
+        pendingTakes.remove(pending);
+        pending.result.complete(records);
     }
 }

@@ -14,47 +14,47 @@ final class FeedStates {
     private static final Comparator<Candidate> NEXT_ACTIVE =
             Comparator.comparingInt(Candidate::getPriority).reversed().thenComparingLong(Candidate::getSinceMs);
 
-    private final Map<String, FeedState> seats = new LinkedHashMap<>();
+    private final Map<String, FeedState> feedStates = new LinkedHashMap<>();
 
     private @Nullable FeedState active;
     private long activeId;
 
     /** The seat of a feed that has given a sign of life. */
     FeedState of(String member) {
-        FeedState seat = seats.computeIfAbsent(member, FeedState::new);
-        seat.silentTicks = 0;
-        return seat;
+        FeedState feedState = feedStates.computeIfAbsent(member, FeedState::new);
+        feedState.silentTicks = 0;
+        return feedState;
     }
 
     List<FeedState> all() {
-        return List.copyOf(seats.values());
+        return List.copyOf(feedStates.values());
     }
 
-    void remove(FeedState seat) {
-        seats.remove(seat.member);
-        seat.attendance = Attendance.getDefaultInstance();
-        seat.isReconciled = false;
+    void remove(FeedState feedState) {
+        feedStates.remove(feedState.member);
+        feedState.attendance = Attendance.getDefaultInstance();
+        feedState.isReconciled = false;
     }
 
     int consumers() {
-        return seats.values().stream()
-                .mapToInt(seat -> seat.attendance.getConsumers())
+        return feedStates.values().stream()
+                .mapToInt(feedState -> feedState.attendance.getConsumers())
                 .sum();
     }
 
     /** Whether an exclusive consumer would meet another consumer. */
     boolean conflicts(Attendance attendance) {
         return attendance.getConsumers() > 0
-                && seats.values().stream()
+                && feedStates.values().stream()
                         .anyMatch(other -> !other.member.equals(attendance.getMember())
                                 && other.attendance.getConsumers() > 0
                                 && (attendance.getExclusive() || other.attendance.getExclusive()));
     }
 
     /** Continues with the single active consumer that an earlier leader has chosen. */
-    void resume(FeedState seat) {
-        active = seat;
-        activeId = seat.attendance.getCandidate().getId();
+    void resume(FeedState feedState) {
+        active = feedState;
+        activeId = feedState.attendance.getCandidate().getId();
     }
 
     /** The seat of the single active consumer; null without consumers. Another one is chosen only when that consumer has left. */
@@ -62,9 +62,9 @@ final class FeedStates {
     FeedState active() {
         if (active == null || active.attendance.getCandidate().getId() != activeId) {
             active = null;
-            seats.values().stream()
-                    .filter(seat -> seat.attendance.hasCandidate())
-                    .min(Comparator.comparing(seat -> seat.attendance.getCandidate(), NEXT_ACTIVE))
+            feedStates.values().stream()
+                    .filter(feedState -> feedState.attendance.hasCandidate())
+                    .min(Comparator.comparing(feedState -> feedState.attendance.getCandidate(), NEXT_ACTIVE))
                     .ifPresent(this::resume);
         }
         return active;

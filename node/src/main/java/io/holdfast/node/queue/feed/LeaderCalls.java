@@ -43,12 +43,12 @@ final class LeaderCalls implements FeedLeaders {
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
     private final NodeContext node;
-    private final FeedCoordinators desks;
+    private final FeedCoordinators coordinators;
     private final LocalQueues queues;
 
-    LeaderCalls(NodeContext node, FeedCoordinators desks, LocalQueues queues) {
+    LeaderCalls(NodeContext node, FeedCoordinators coordinators, LocalQueues queues) {
         this.node = node;
-        this.desks = desks;
+        this.coordinators = coordinators;
         this.queues = queues;
     }
 
@@ -57,7 +57,7 @@ final class LeaderCalls implements FeedLeaders {
         return at(
                 request.getGroupId(),
                 request.getPartition(),
-                context -> desks.attend(request),
+                context -> coordinators.attend(request),
                 QueueFeedServiceGrpc.getAttendMethod(),
                 request);
     }
@@ -67,7 +67,7 @@ final class LeaderCalls implements FeedLeaders {
         return at(
                 request.getGroupId(),
                 request.getPartition(),
-                context -> desks.take(request),
+                context -> coordinators.take(request),
                 QueueFeedServiceGrpc.getTakeMethod(),
                 request);
     }
@@ -90,7 +90,7 @@ final class LeaderCalls implements FeedLeaders {
         return untilAnswered(() -> at(
                         request.getGroupId(),
                         request.getPartition(),
-                        context -> desks.count(request),
+                        context -> coordinators.count(request),
                         QueueFeedServiceGrpc.getCountQueueMethod(),
                         request))
                 .thenApplyAsync(CountQueueResponse::getCounts, node.executor());
@@ -100,7 +100,7 @@ final class LeaderCalls implements FeedLeaders {
         return untilAnswered(() -> at(
                         request.getGroupId(),
                         0,
-                        context -> desks.seal(request),
+                        context -> coordinators.seal(request),
                         QueueFeedServiceGrpc.getSealQueueMethod(),
                         request))
                 .thenApplyAsync(SealQueueResponse::getSealed, node.executor());

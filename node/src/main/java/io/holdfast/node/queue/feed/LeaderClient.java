@@ -40,7 +40,7 @@ final class LeaderClient {
     private final FeedSettlements settlements;
     private final List<PendingGet> gets = new ArrayList<>();
     private final TakeMemory memory;
-    private final List<Goodbye> goodbyes = new ArrayList<>();
+    private final List<PendingRemoval> removals = new ArrayList<>();
 
     /** The last one that a leader has recorded. The roll call reads it from any thread, like {@link #activeId}. */
     private volatile @Nullable Attendance recorded;
@@ -67,7 +67,7 @@ final class LeaderClient {
      */
     private boolean hasBacklog = true;
 
-    private record Goodbye(long version, CompletableFuture<Void> done) {}
+    private record PendingRemoval(long version, CompletableFuture<Void> done) {}
 
     LeaderClient(Feed feed, int partition, FeedExecutor serial) {
         this.feed = feed;
@@ -100,7 +100,7 @@ final class LeaderClient {
     /** Makes the calls that are due. */
     void proceed() {
         settlements.send();
-        sayGoodbye();
+        completeRemovals();
         if (needsHeld || settlements.isReturning()) {
             freeUnusedMemory();
         }
@@ -108,7 +108,7 @@ final class LeaderClient {
             return;
         }
         boolean mayReconcile = needsHeld && taking == null && getsInFlight == 0;
-        if (!isAttending && (mayReconcile || recordedVersion() < feed.roster.version() || isCallDue())) {
+        if (!isAttending && (mayReconcile || recordedVersion() < feed.registered.version() || isCallDue())) {
             attend(mayReconcile);
         }
         if (!needsHeld && !settlements.isReturning()) {
@@ -138,7 +138,7 @@ final class LeaderClient {
 
     private boolean isCallDue() {
         return taking == null
-                && (!feed.roster.isEmpty() || !settlements.isEmpty())
+                && (!feed.registered.isEmpty() || !settlements.isEmpty())
                 && serial.nanoTime() - calledNanos > CALL_NANOS;
     }
 
@@ -148,8 +148,8 @@ final class LeaderClient {
         AttendRequest.Builder building = AttendRequest.newBuilder()
                 .setGroupId(feed.groupId)
                 .setPartition(partition)
-                .setAttendance(feed.roster.attendance())
-                .setConsumerLeft(feed.roster.leftVersion() > recordedVersion());
+                .setAttendance(feed.registered.attendance())
+                .setConsumerLeft(feed.registered.leftVersion() > recordedVersion());
         if (withHeld) {
             building.setHeld(HeldLeases.newBuilder().setEpoch(++epoch).addAllLeases(settlements.leases()));
         }
@@ -185,7 +185,7 @@ final class LeaderClient {
             needsHeld = false;
         }
         if (partition == 0 && hadRollCall) {
-            feed.roster.nextVersion(); // attends again: a leader that has missed a consumer could delete its queue
+            feed.registered.nextVersion(); // attends again: a leader that has missed a consumer could delete its queue
         } else if (partition == 0) {
             feed.admitted(version);
         }
@@ -206,25 +206,25 @@ final class LeaderClient {
 
     private void mustReconcile() {
         if (!needsHeld && taking != null) {
-            feed.roster.nextVersion(); // ends the take that waits at the leader
+            feed.registered.nextVersion(); // ends the take that waits at the leader
         }
         needsHeld = true;
     }
 
     /** Completes when the leader knows this version of the attendance, and has got back all that was taken for earlier consumers. */
     CompletableFuture<Void> whenRecorded(long version) {
-        Goodbye goodbye = new Goodbye(version, new CompletableFuture<>());
-        goodbyes.add(goodbye);
-        return goodbye.done;
+        PendingRemoval removal = new PendingRemoval(version, new CompletableFuture<>());
+        removals.add(removal);
+        return removal.done;
     }
 
-    private void sayGoodbye() {
+    private void completeRemovals() {
         long version = Math.min(recordedVersion(), taking == null ? Long.MAX_VALUE : taking.getVersion());
-        goodbyes.removeIf(goodbye -> {
-            if (goodbye.version <= version) {
-                settlements.applied().thenRun(() -> goodbye.done.complete(null));
+        removals.removeIf(removal -> {
+            if (removal.version <= version) {
+                settlements.applied().thenRun(() -> removal.done.complete(null));
             }
-            return goodbye.version <= version;
+            return removal.version <= version;
         });
     }
 
@@ -238,7 +238,7 @@ final class LeaderClient {
                 .setPartition(partition)
                 .setMember(feed.member)
                 .setEpoch(epoch)
-                .setVersion(feed.roster.version())
+                .setVersion(feed.registered.version())
                 .setMode(mode)
                 .setRecordsMax(records)
                 .setBytesMax(Math.min(bytes, feed.bytesPerTake()))
@@ -246,12 +246,12 @@ final class LeaderClient {
     }
 
     private void take() {
-        FeedDispatcher.Demand demand = feed.rotation.demand();
+        FeedDispatcher.Demand demand = feed.dispatcher.demand();
         if (demand.records() == 0) {
             memory.cancel();
             return;
         }
-        ResponseAccount recipient = feed.rotation.recipient();
+        ResponseAccount recipient = feed.dispatcher.recipient();
         Reservation granted = hasBacklog
                 ? memory.forReady(recipient, feed.bytesPerTake())
                 : memory.forWait(recipient, feed.bytesPerTake());
@@ -259,7 +259,7 @@ final class LeaderClient {
             lacksMemory = true;
             return;
         }
-        Map<Credit, Integer> reserved = hasBacklog ? feed.rotation.reserve(demand) : Map.of();
+        Map<Credit, Integer> reserved = hasBacklog ? feed.dispatcher.reserve(demand) : Map.of();
         if (reserved.containsValue(0)) { // the consumer of another queue was faster
             FeedDispatcher.unreserve(reserved);
             granted.close();
@@ -294,9 +294,9 @@ final class LeaderClient {
         activeId = records.isEmpty() ? activeId : onlyId;
         if (lacksMemory && !records.isEmpty()) {
             lacksMemory = false;
-            feed.rotation.preferRecentReaders(serial.nanoTime());
+            feed.dispatcher.preferRecentReaders(serial.nanoTime());
         }
-        int given = feed.rotation.deal(
+        int given = feed.dispatcher.dispatch(
                 records,
                 granted,
                 reserved,
@@ -317,7 +317,7 @@ final class LeaderClient {
         return message;
     }
 
-    CompletableFuture<Optional<Feed.Got>> get(PendingGet get) {
+    CompletableFuture<Optional<Feed.GetResult>> get(PendingGet get) {
         gets.add(get);
         return get.result;
     }
@@ -336,7 +336,7 @@ final class LeaderClient {
                         LeasedMessage message =
                                 hold(response.getRecords(0), get.queue, List.of(get.connection.credit()));
                         DeliveredBatch.charge(get.connection, List.of(message), granted);
-                        get.result.complete(Optional.of(new Feed.Got(message, response.getRemaining())));
+                        get.result.complete(Optional.of(new Feed.GetResult(message, response.getRemaining())));
                     } else {
                         gotNothing(get, response);
                     }
@@ -374,7 +374,7 @@ final class LeaderClient {
                 && getsInFlight == 0
                 && taking == null
                 && !needsHeld
-                && recordedVersion() == feed.roster.version();
+                && recordedVersion() == feed.registered.version();
     }
 
     void close(Function<String, Refusal> cause) {
@@ -382,7 +382,7 @@ final class LeaderClient {
         memory.cancel();
         gets.forEach(get -> get.refuse(cause.apply(get.queue.name())));
         gets.clear();
-        goodbyes.forEach(goodbye -> goodbye.done.complete(null));
-        goodbyes.clear();
+        removals.forEach(removal -> removal.done.complete(null));
+        removals.clear();
     }
 }

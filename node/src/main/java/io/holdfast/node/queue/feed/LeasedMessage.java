@@ -25,7 +25,7 @@ public final class LeasedMessage implements HeldMessage {
 
     private static final int HEADER_BYTES = 100;
 
-    final LeaderClient line;
+    final LeaderClient leaderClient;
     final long offset;
     final long leaseId;
     final int heapBytes;
@@ -47,8 +47,8 @@ public final class LeasedMessage implements HeldMessage {
     /** Whether a transaction has accepted it. */
     private volatile boolean isFrozen;
 
-    LeasedMessage(LeaderClient line, TakenRecord taken, QueueName queue, List<Credit> credits) {
-        this.line = line;
+    LeasedMessage(LeaderClient leaderClient, TakenRecord taken, QueueName queue, List<Credit> credits) {
+        this.leaderClient = leaderClient;
         this.queue = queue;
         this.credits = credits;
         offset = taken.getOffset();
@@ -180,7 +180,7 @@ public final class LeasedMessage implements HeldMessage {
 
     /** The source of the message. */
     public Feed feed() {
-        return line.feed();
+        return leaderClient.feed();
     }
 
     /**
@@ -189,9 +189,9 @@ public final class LeasedMessage implements HeldMessage {
      * @return fails if one of the leases has ended; the transaction must then be aborted
      */
     public static CompletableFuture<Void> acceptIn(TransactionRef transaction, List<LeasedMessage> messages) {
-        Map<LeaderClient, List<LeasedMessage>> byLine =
-                messages.stream().collect(Collectors.groupingBy(one -> one.line));
-        return CompletableFuture.allOf(byLine.entrySet().stream()
+        Map<LeaderClient, List<LeasedMessage>> byClient =
+                messages.stream().collect(Collectors.groupingBy(one -> one.leaderClient));
+        return CompletableFuture.allOf(byClient.entrySet().stream()
                 .map(some -> some.getKey()
                         .settlements()
                         .acceptIn(transaction, some.getValue())

@@ -56,7 +56,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     private final NodeContext node;
     private final ClusterState state;
     private final Timer timer;
-    private final FeedCoordinators desks;
+    private final FeedCoordinators coordinators;
     private final LeaderCalls leaders;
     private final List<RepeatedTask> rounds;
     private final Runnable watcher = this::endDeleted;
@@ -75,9 +75,9 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         state = node.state();
         timer = Timer.of(node.timer(), node.executor());
         FeedFailureDetector gone = new FeedFailureDetector(state, timer::nanoTime);
-        desks = new FeedCoordinators(node, queues, gone, this::rollCall, deleteQueue);
-        leaders = new LeaderCalls(node, desks, queues);
-        node.api().addInternal(desks.service());
+        coordinators = new FeedCoordinators(node, queues, gone, this::rollCall, deleteQueue);
+        leaders = new LeaderCalls(node, coordinators, queues);
+        node.api().addInternal(coordinators.service());
         checkedGroups = state.image().groups();
         state.watch(watcher);
         rounds = List.of(
@@ -99,7 +99,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     }
 
     /** Takes one message, and sees each that was stored before the call. The count is that of the message's partition. */
-    public CompletableFuture<Optional<Feed.Got>> get(DeclaredQueue queue, ConsumerConnection connection) {
+    public CompletableFuture<Optional<Feed.GetResult>> get(DeclaredQueue queue, ConsumerConnection connection) {
         return FutureFailures.caught(() -> feed(queue).get(name(queue), connection));
     }
 
@@ -252,14 +252,14 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         FeedName name = new FeedName(state.nodeId(), state.processes().own(), feedNumbers.incrementAndGet());
         return new Feed(
                 group.getGroupId(),
-                shape(group, state.topic(group)),
+                groupSettings(group, state.topic(group)),
                 name.member(),
                 leaders,
                 new FeedExecutor(node.executor(), timer));
     }
 
-    private static Feed.Shape shape(GroupRow group, TopicRow topic) {
-        return Feed.Shape.of(topic.getAssignmentsCount(), group.getConfig());
+    private static Feed.GroupSettings groupSettings(GroupRow group, TopicRow topic) {
+        return Feed.GroupSettings.of(topic.getAssignmentsCount(), group.getConfig());
     }
 
     private RollCallResponse rollCall(RollCallRequest request) {
@@ -268,7 +268,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     }
 
     private void tick() {
-        desks.tick();
+        coordinators.tick();
         feeds.forEach((id, wanted) -> {
             MetadataImage image = state.image();
             GroupRow group = image.groups().get(id);
@@ -276,7 +276,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
             if (group == null || topic == null) {
                 end(id, LoggedQueues::deleted);
             } else {
-                wanted.feed.tick(shape(group, topic), () -> {
+                wanted.feed.tick(groupSettings(group, topic), () -> {
                     if (timer.nanoTime() - wanted.lastNanos > LINGER_NANOS) {
                         feeds.remove(id, wanted);
                     }

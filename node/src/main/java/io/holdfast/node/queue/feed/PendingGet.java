@@ -13,7 +13,7 @@ final class PendingGet {
     final QueueName queue;
     final ConsumerConnection connection;
     final TakeMemory memory;
-    final CompletableFuture<Optional<Feed.Got>> result = new CompletableFuture<>();
+    final CompletableFuture<Optional<Feed.GetResult>> result = new CompletableFuture<>();
     private final long deadlineNanos;
     private final Runnable wake;
     private boolean lacksMemory;

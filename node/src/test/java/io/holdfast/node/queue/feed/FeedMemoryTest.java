@@ -45,7 +45,7 @@ class FeedMemoryTest {
         FakeLeader leader = new FakeLeader(steps);
         leader.leadingZeros = bytes;
         leader.append(messages);
-        Feed feed = new Feed(1, new Feed.Shape(1, false, false), "m", leader, steps.newSerial());
+        Feed feed = new Feed(1, new Feed.GroupSettings(1, false, false), "m", leader, steps.newSerial());
         feeds.add(feed);
         leaders.add(leader);
         return feed;

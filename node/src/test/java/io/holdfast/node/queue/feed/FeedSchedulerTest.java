@@ -21,7 +21,7 @@ class FeedSchedulerTest implements FeedScheduler.Source {
 
     private final Steps steps = new Steps();
     private final FeedExecutor serial = steps.newSerial();
-    private final FeedScheduler turns = new FeedScheduler(this, serial);
+    private final FeedScheduler scheduler = new FeedScheduler(this, serial);
     private final Map<String, CompletableFuture<List<LeasedRecord>>> waits = new HashMap<>();
     private final FeedState a = new FeedState("a");
     private final FeedState b = new FeedState("b");
@@ -49,7 +49,7 @@ class FeedSchedulerTest implements FeedScheduler.Source {
     }
 
     @Override
-    public boolean mayTake(FeedState seat) {
+    public boolean mayTake(FeedState feedState) {
         return true;
     }
 
@@ -58,21 +58,21 @@ class FeedSchedulerTest implements FeedScheduler.Source {
         return limitsMembers;
     }
 
-    private CompletableFuture<List<LeasedRecord>> take(FeedState seat, TakeMode mode, int priority, int records) {
+    private CompletableFuture<List<LeasedRecord>> take(FeedState feedState, TakeMode mode, int priority, int records) {
         TakeRequest request = TakeRequest.newBuilder()
                 .setMode(mode)
                 .setPriority(priority)
                 .setRecordsMax(records)
                 .build();
         CompletableFuture<List<LeasedRecord>> result = CompletableFuture.supplyAsync(
-                        () -> turns.take(seat, request), serial::run)
+                        () -> scheduler.take(feedState, request), serial::run)
                 .thenCompose(taken -> taken);
         steps.runAll();
         return result;
     }
 
-    private CompletableFuture<List<LeasedRecord>> await(FeedState seat, int priority, int records) {
-        return take(seat, TakeMode.TAKE_MODE_WAIT, priority, records);
+    private CompletableFuture<List<LeasedRecord>> await(FeedState feedState, int priority, int records) {
+        return take(feedState, TakeMode.TAKE_MODE_WAIT, priority, records);
     }
 
     private void lease(String member) {
@@ -140,7 +140,7 @@ class FeedSchedulerTest implements FeedScheduler.Source {
         CompletableFuture<List<LeasedRecord>> ending = await(a, 0, 10);
         isLeasing = true;
 
-        serial.run(() -> turns.end((seat, take) -> true));
+        serial.run(() -> scheduler.end((feedState, take) -> true));
         lease("a");
 
         assertThat(ending).isCompletedWithValue(ONE);

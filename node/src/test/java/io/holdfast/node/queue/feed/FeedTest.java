@@ -26,7 +26,8 @@ class FeedTest {
     private final Feed feed = feed(leader, false);
 
     private Feed feed(FakeLeader of, boolean hasSingleConsumer) {
-        return new Feed(1, new Feed.Shape(1, hasSingleConsumer, !hasSingleConsumer), "m", of, steps.newSerial());
+        return new Feed(
+                1, new Feed.GroupSettings(1, hasSingleConsumer, !hasSingleConsumer), "m", of, steps.newSerial());
     }
 
     private void append(FakeLeader to, int records) {
@@ -191,14 +192,14 @@ class FeedTest {
     @Test
     void shouldSendAcceptsAtOnceIfOtherRecordsCanWaitForThem() {
         QueueConfig roomy = QueueConfig.newBuilder().setInFlightMax(10_000).build();
-        assertThat(Feed.Shape.of(1, roomy).letsAcceptsWait()).isTrue();
+        assertThat(Feed.GroupSettings.of(1, roomy).letsAcceptsWait()).isTrue();
         for (QueueConfig.Builder config : List.of(
                 roomy.toBuilder().setOrder(QueueOrder.QUEUE_ORDER_KEYED),
                 roomy.toBuilder().setInFlightMax(100),
                 roomy.toBuilder().setMemberInFlightMax(100))) {
             FakeLeader its = new FakeLeader(steps);
-            TestConsumer consumer =
-                    new TestConsumer(new Feed(1, Feed.Shape.of(1, config.build()), "m", its, steps.newSerial()));
+            TestConsumer consumer = new TestConsumer(
+                    new Feed(1, Feed.GroupSettings.of(1, config.build()), "m", its, steps.newSerial()));
             append(its, 1);
 
             consumer.settleAll(Verdict.ACCEPT);

@@ -14,7 +14,7 @@ class LoggedConsumerChoiceTest extends ConsumerChoiceContract {
 
     @Override
     protected void declare(boolean isSingleActive) {
-        feed = new Feed(1, new Feed.Shape(1, isSingleActive, false), "m", leader, steps.newSerial());
+        feed = new Feed(1, new Feed.GroupSettings(1, isSingleActive, false), "m", leader, steps.newSerial());
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.amqp;
 import io.holdfast.node.gateway.AutoAck;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.protocols.rabbitmq.channel.BrokerChannel.Got;
+import io.holdfast.protocols.rabbitmq.channel.BrokerChannel.GetResult;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -42,7 +42,7 @@ final class AmqpDeliveries {
     }
 
     /** @param got null if the queue was empty */
-    void answerGet(@Nullable Got got, boolean noAck) {
+    void answerGet(@Nullable GetResult got, boolean noAck) {
         if (got == null) {
             context.output()
                     .send(AmqpOutput.method(number, AmqpMethod.BASIC_GET_EMPTY).shortText(""));

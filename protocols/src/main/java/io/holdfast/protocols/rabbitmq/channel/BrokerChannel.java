@@ -35,7 +35,7 @@ public interface BrokerChannel {
     /** The queue can also be {@link #DIRECT_REPLY}, or {@code topic::group} for any queue group. */
     CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions terms, MessageReceiver receiver);
 
-    CompletableFuture<Optional<Got>> get(String queue);
+    CompletableFuture<Optional<GetResult>> get(String queue);
 
     /**
      * Stores the messages and accepts the held ones, all or nothing. Committed readers of all protocols see them at once.
@@ -52,5 +52,5 @@ public interface BrokerChannel {
      *
      * @param isCounted whether its body counts for the node's memory until the socket has taken it. Otherwise the gateway must copy it
      */
-    record Got(HeldMessage message, long remaining, boolean isCounted) {}
+    record GetResult(HeldMessage message, long remaining, boolean isCounted) {}
 }

@@ -21,7 +21,7 @@ record BrokerContext(
         NodeTransactions transactions,
         BrokerMetrics metrics) {
 
-    CopySender newCourier(Supplier<RequestContext> contexts) {
+    CopySender newCopySender(Supplier<RequestContext> contexts) {
         return new CopySender(new TopicSender(router, contexts), temporaries, Timer.of(node.timer(), node.executor()));
     }
 }

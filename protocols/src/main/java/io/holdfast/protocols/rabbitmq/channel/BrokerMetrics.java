@@ -32,20 +32,20 @@ final class BrokerMetrics {
     }
 
     /** Counts a message of a subject that was due for bound queues. */
-    void fromSubject(PublishOutcome fate) {
-        if (fate != PublishOutcome.GONE) {
-            (fate == PublishOutcome.STORED ? fromSubjects : lostFromSubjects).inc();
+    void fromSubject(PublishOutcome outcome) {
+        if (outcome != PublishOutcome.GONE) {
+            (outcome == PublishOutcome.STORED ? fromSubjects : lostFromSubjects).inc();
         }
     }
 
     /** Counts a message of a client. */
-    Published published(PublishOutcome fate) {
-        Counter counter = switch (fate.published) {
+    Published published(PublishOutcome outcome) {
+        Counter counter = switch (outcome.published) {
             case STORED -> stored;
             case UNROUTED -> unrouted;
             case REJECTED, NOT_STORED -> notStored;
         };
         counter.inc();
-        return fate.published;
+        return outcome.published;
     }
 }

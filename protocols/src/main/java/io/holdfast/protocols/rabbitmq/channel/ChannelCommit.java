@@ -23,16 +23,16 @@ final class ChannelCommit {
     private static final int COPY_BYTES = 256;
 
     private final BrokerContext parts;
-    private final CopySender courier;
+    private final CopySender copySender;
     private final List<HeldMessage> accepted;
     private final List<List<MessageCopy>> messages = new ArrayList<>();
-    private final List<PublishOutcome> fates = new ArrayList<>();
+    private final List<PublishOutcome> outcomes = new ArrayList<>();
     private long bytes;
     private int records;
 
-    ChannelCommit(BrokerContext parts, CopySender courier, List<HeldMessage> accepted) {
+    ChannelCommit(BrokerContext parts, CopySender copySender, List<HeldMessage> accepted) {
         this.parts = parts;
-        this.courier = courier;
+        this.copySender = copySender;
         this.accepted = accepted;
     }
 
@@ -55,7 +55,7 @@ final class ChannelCommit {
                     + " for all its queues have more than " + bytesMax + " bytes");
         }
         messages.add(copies);
-        fates.add(PublishOutcome.GONE);
+        outcomes.add(PublishOutcome.GONE);
     }
 
     /** Returns the fate of each message. The caller settles the accepted messages afterwards. */
@@ -66,7 +66,7 @@ final class ChannelCommit {
                 ? parts.transactions().run(this::write)
                 : storeOutside(MessageCopy.Logged.class::isInstance);
         return decided.thenCompose(ok -> send(copy -> !(copy instanceof MessageCopy.Logged)))
-                .thenApply(ok -> List.copyOf(fates));
+                .thenApply(ok -> List.copyOf(outcomes));
     }
 
     private CompletableFuture<Void> write(TransactionRef transaction) {
@@ -103,11 +103,11 @@ final class ChannelCommit {
     }
 
     private void written(int message, MessageCopy.Logged copy, PublishResult result) {
-        PublishOutcome fate = copy.fate(result);
-        if (fate != PublishOutcome.STORED && fate != PublishOutcome.GONE) {
+        PublishOutcome outcome = copy.outcome(result);
+        if (outcome != PublishOutcome.STORED && outcome != PublishOutcome.GONE) {
             throw Errors.refusal(result.getError());
         }
-        note(message, fate);
+        note(message, outcome);
     }
 
     private CompletableFuture<Void> storeOutside(Predicate<MessageCopy> which) {
@@ -118,18 +118,18 @@ final class ChannelCommit {
     }
 
     private CompletableFuture<List<PublishOutcome>> send(Predicate<MessageCopy> which) {
-        FutureSequencer line = new FutureSequencer(parts.node().executor());
+        FutureSequencer sequencer = new FutureSequencer(parts.node().executor());
         List<CompletableFuture<PublishOutcome>> sent = new ArrayList<>();
         for (int i = 0; i < messages.size(); i++) {
             int message = i;
             List<MessageCopy> copies = messages.get(i).stream().filter(which).toList();
-            sent.add(courier.send(line, copies).thenApply(known -> note(message, known)));
+            sent.add(copySender.send(sequencer, copies).thenApply(known -> note(message, known)));
         }
         return GrpcFutures.all(sent);
     }
 
     private synchronized PublishOutcome note(int message, PublishOutcome ofCopies) {
-        fates.set(message, fates.get(message).and(ofCopies));
+        outcomes.set(message, outcomes.get(message).and(ofCopies));
         return ofCopies;
     }
 }

@@ -11,7 +11,7 @@ import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.protocols.rabbitmq.channel.BrokerChannel.Got;
+import io.holdfast.protocols.rabbitmq.channel.BrokerChannel.GetResult;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.TransactionRef;
@@ -94,24 +94,24 @@ final class ChannelConsumers implements OpenCall {
         return all.rates.deliver(contexts.get(), Ints.saturatedCast(bytes), false);
     }
 
-    CompletableFuture<Optional<Got>> get(String queue) {
+    CompletableFuture<Optional<GetResult>> get(String queue) {
         RequestContext context = contexts.get();
         return find(context, queue).thenCompose(source -> {
             whileOpen(() -> {});
-            CompletableFuture<Optional<Got>> got =
+            CompletableFuture<Optional<GetResult>> got =
                     source.queue().hasLogged() ? getLogged(source.queue()) : getTemporary(context, source.queue());
             return got.thenCompose(
                     found -> found.isEmpty() ? CompletableFuture.completedFuture(found) : hold(found.get(), source));
         });
     }
 
-    private CompletableFuture<Optional<Got>> getLogged(DeclaredQueue queue) {
+    private CompletableFuture<Optional<GetResult>> getLogged(DeclaredQueue queue) {
         return all.logged
                 .get(queue, connection)
-                .thenApply(found -> found.map(got -> new Got(got.message(), got.remaining(), true)));
+                .thenApply(found -> found.map(got -> new GetResult(got.message(), got.remaining(), true)));
     }
 
-    private CompletableFuture<Optional<Got>> getTemporary(RequestContext context, DeclaredQueue queue) {
+    private CompletableFuture<Optional<GetResult>> getTemporary(RequestContext context, DeclaredQueue queue) {
         return all.temporary
                 .get(context, queue)
                 .thenCompose(found -> found.isEmpty()
@@ -119,15 +119,16 @@ final class ChannelConsumers implements OpenCall {
                         : all.temporary
                                 .counts(context, queue, false)
                                 .handle((counts, failure) -> Optional.of(
-                                        new Got(found.get(), failure == null ? counts.getReady() : 0, false))));
+                                        new GetResult(found.get(), failure == null ? counts.getReady() : 0, false))));
     }
 
-    private CompletableFuture<Optional<Got>> hold(Got got, SourceQueue source) {
+    private CompletableFuture<Optional<GetResult>> hold(GetResult got, SourceQueue source) {
         List<HeldMessage> passed =
                 held.hold(List.of(got.message()), new HeldMessages.Timeout(source.timeoutNanos(), () -> {}));
         return charge(passed)
-                .thenApply(ok ->
-                        passed.stream().findFirst().map(message -> new Got(message, got.remaining(), got.isCounted())));
+                .thenApply(ok -> passed.stream()
+                        .findFirst()
+                        .map(message -> new GetResult(message, got.remaining(), got.isCounted())));
     }
 
     private CompletableFuture<SourceQueue> find(RequestContext context, String name) {

@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
 /** The publishing half of a channel. Its messages and commits take effect in the order of the calls. One thread at a time calls. */
 final class ChannelPublisher {
     private final BrokerContext parts;
-    private final FutureSequencer line;
-    private final CopySender courier;
-    private final PublishValidator admission;
+    private final FutureSequencer sequencer;
+    private final CopySender copySender;
+    private final PublishValidator validator;
 
     /** @param isCounted whether the rate limits of the user have counted the messages already */
     ChannelPublisher(BrokerContext parts, Supplier<RequestContext> contexts, String namespace, boolean isCounted) {
         this.parts = parts;
-        line = new FutureSequencer(parts.node().executor());
-        courier = parts.newCourier(contexts);
-        admission = new PublishValidator(parts, contexts, namespace, courier.topics, isCounted);
+        sequencer = new FutureSequencer(parts.node().executor());
+        copySender = parts.newCopySender(contexts);
+        validator = new PublishValidator(parts, contexts, namespace, copySender.topics, isCounted);
     }
 
     /** Fails only if the client is at fault. */
     CompletableFuture<PublishOutcome> publish(BrokerMessage message) {
-        CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
+        CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
         CompletableFuture<Void> proof = parts.router().recentMetadata().prove();
-        line.add(() -> courier.send(() -> admission.admit(message, proof), fate));
-        return fate.exceptionally(failure -> {
+        sequencer.add(() -> copySender.send(() -> validator.admit(message, proof), outcome));
+        return outcome.exceptionally(failure -> {
             if (Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_UNAVAILABLE) {
                 return PublishOutcome.FAILED;
             }
@@ -42,16 +42,16 @@ final class ChannelPublisher {
     /** See {@link ChannelCommit#run}. */
     CompletableFuture<List<PublishOutcome>> commit(List<BrokerMessage> messages, List<HeldMessage> accepted) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
-        ChannelCommit commit = new ChannelCommit(parts, courier, accepted);
+        ChannelCommit commit = new ChannelCommit(parts, copySender, accepted);
         CompletableFuture<Void> proof = parts.router().recentMetadata().prove();
         CompletableFuture<Void> admitted = turn;
         for (BrokerMessage message : messages) {
             admitted =
-                    admitted.thenCompose(ok -> admission.admit(message, proof).thenAccept(commit::add));
+                    admitted.thenCompose(ok -> validator.admit(message, proof).thenAccept(commit::add));
         }
         CompletableFuture<List<PublishOutcome>> committed =
-                admitted.thenCompose(ok -> courier.arrived()).thenCompose(ok -> commit.run());
-        line.add(() -> {
+                admitted.thenCompose(ok -> copySender.arrived()).thenCompose(ok -> commit.run());
+        sequencer.add(() -> {
             turn.complete(null);
             return committed;
         });
@@ -60,18 +60,18 @@ final class ChannelPublisher {
 
     /** Later messages wait for it. */
     void await(CompletableFuture<?> condition) {
-        line.add(() -> condition);
+        sequencer.add(() -> condition);
     }
 
     /** See {@link BrokerChannel#pause}. */
     @Nullable
     CompletableFuture<Void> pause() {
-        return courier.pause(line);
+        return copySender.pause(sequencer);
     }
 
     /** Completes when the messages so far have their results. It never fails. */
     CompletableFuture<Void> stored() {
-        CompletableFuture<Void> behind = line.whenEmpty();
-        return behind == null ? courier.arrived() : behind.thenCompose(ok -> courier.arrived());
+        CompletableFuture<Void> behind = sequencer.whenEmpty();
+        return behind == null ? copySender.arrived() : behind.thenCompose(ok -> copySender.arrived());
     }
 }

@@ -45,7 +45,7 @@ final class CopyRouter {
      * @param record the message as it is stored without a delay
      * @param copies the caller may change the list
      */
-    record Made(LogRecord record, List<MessageCopy> copies) {}
+    record Routed(LogRecord record, List<MessageCopy> copies) {}
 
     CopyRouter(ClusterState state, RoutingTable routes, DeadLetterRoute deadLetters) {
         this.state = state;
@@ -94,12 +94,12 @@ final class CopyRouter {
     }
 
     /** @throws Refusal if the message is invalid */
-    Made make(BrokerMessage published, MessageRoute route) {
+    Routed make(BrokerMessage published, MessageRoute route) {
         BrokerMessage shown = RoutingKeys.withoutHidden(published);
         if (shown.headers().size() == published.headers().size()) {
             return copy(published, route);
         }
-        Made made = copy(shown, route.only(queue -> !routesAgain(queue)));
+        Routed made = copy(shown, route.only(queue -> !routesAgain(queue)));
         made.copies.addAll(copy(published, route.only(CopyRouter::routesAgain)).copies);
         return made;
     }
@@ -110,9 +110,9 @@ final class CopyRouter {
         return settings.deadLetterExchange() != null && settings.deadLetterRoutingKey() == null;
     }
 
-    private Made copy(BrokerMessage message, MessageRoute route) {
+    private Routed copy(BrokerMessage message, MessageRoute route) {
         long nowMs = WallClock.millis();
-        Made made = new Made(MessageRecords.toRecord(message, nowMs), new ArrayList<>());
+        Routed made = new Routed(MessageRecords.toRecord(message, nowMs), new ArrayList<>());
         add(made.copies, route.queues(), message, made.record, null, Duration.ZERO);
         if (!route.delayed().isEmpty()) {
             Delayed late = delayed(message, nowMs);

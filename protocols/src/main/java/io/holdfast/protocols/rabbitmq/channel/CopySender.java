@@ -43,16 +43,16 @@ final class CopySender {
     }
 
     /** Sends the copies of a message after the messages that wait in the line. Completes when each copy has its fate. */
-    CompletableFuture<PublishOutcome> send(FutureSequencer line, List<MessageCopy> copies) {
-        CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
-        line.add(() -> send(() -> CompletableFuture.completedFuture(copies), fate));
-        return fate;
+    CompletableFuture<PublishOutcome> send(FutureSequencer sequencer, List<MessageCopy> copies) {
+        CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
+        sequencer.add(() -> send(() -> CompletableFuture.completedFuture(copies), outcome));
+        return outcome;
     }
 
     /** Null unless messages wait in the line, or their destinations are behind. */
     @Nullable
-    CompletableFuture<Void> pause(FutureSequencer line) {
-        CompletableFuture<Void> behind = line.whenEmpty();
+    CompletableFuture<Void> pause(FutureSequencer sequencer) {
+        CompletableFuture<Void> behind = sequencer.whenEmpty();
         return behind == null ? pause() : behind;
     }
 
@@ -60,24 +60,24 @@ final class CopySender {
      * Waits for memory if necessary, since the copies of one message can exceed all that the node has.
      *
      * @param plan gives the copies
-     * @param fate is completed when each copy has its own, or fails like the plan
+     * @param outcome is completed when each copy has its own, or fails like the plan
      * @return completes when all copies are on their way. The next message must wait for that
      */
     CompletableFuture<Void> send(
-            Supplier<CompletableFuture<List<MessageCopy>>> plan, CompletableFuture<PublishOutcome> fate) {
+            Supplier<CompletableFuture<List<MessageCopy>>> plan, CompletableFuture<PublishOutcome> outcome) {
         return DONE.thenCompose(ok -> plan.get())
-                .thenCompose(copies -> new Sending(copies, fate, true).proceed())
+                .thenCompose(copies -> new PendingSend(copies, outcome, true).proceed())
                 .exceptionally(failure -> {
-                    fate.completeExceptionally(failure);
+                    outcome.completeExceptionally(failure);
                     return null;
                 });
     }
 
     /** For a publisher that cannot wait: without memory, a copy fails. The future never does. */
     CompletableFuture<PublishOutcome> sendAtOnce(List<MessageCopy> copies) {
-        CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
-        new Sending(copies, fate, false).proceed();
-        return fate;
+        CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
+        new PendingSend(copies, outcome, false).proceed();
+        return outcome;
     }
 
     /** See {@link BrokerChannel#pause}. */
@@ -96,9 +96,9 @@ final class CopySender {
         return usesTemporaries ? CompletableFuture.allOf(topics.stored(), temporaries.synced()) : topics.stored();
     }
 
-    private final class Sending {
+    private final class PendingSend {
         private final List<MessageCopy> copies;
-        private final CompletableFuture<PublishOutcome> fate;
+        private final CompletableFuture<PublishOutcome> outcome;
         private final boolean mayWait;
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
@@ -109,9 +109,9 @@ final class CopySender {
         private int open;
         private PublishOutcome soFar = PublishOutcome.GONE;
 
-        Sending(List<MessageCopy> copies, CompletableFuture<PublishOutcome> fate, boolean mayWait) {
+        PendingSend(List<MessageCopy> copies, CompletableFuture<PublishOutcome> outcome, boolean mayWait) {
             this.copies = copies;
-            this.fate = fate;
+            this.outcome = outcome;
             this.mayWait = mayWait;
             open = copies.size() + 1;
         }
@@ -166,7 +166,7 @@ final class CopySender {
                 if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
                     endWith(whenFull.get(), copy.record().sizeInBytes());
                 } else {
-                    ended(copy.fate(result));
+                    ended(copy.outcome(result));
                 }
             });
         }
@@ -201,7 +201,7 @@ final class CopySender {
                 all = --open == 0 ? soFar : null;
             }
             if (all != null) {
-                fate.complete(all);
+                outcome.complete(all);
             }
         }
     }

@@ -44,17 +44,17 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
     // Guarded by this object.
     private final Map<Origin, Letters> underWay = new HashMap<>();
 
-    private record Started(BrokerContext parts, CopySender courier) {}
+    private record Started(BrokerContext parts, CopySender copySender) {}
 
     private record Origin(String namespace, String queue) {}
 
     /** Those of one queue that are on their way. */
     private final class Letters {
-        final FutureSequencer line = new FutureSequencer(executor);
+        final FutureSequencer sequencer = new FutureSequencer(executor);
         long bytes;
 
         Letters() {
-            line.add(() -> started);
+            sequencer.add(() -> started);
         }
     }
 
@@ -67,7 +67,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
     }
 
     void start(BrokerContext parts) {
-        started.complete(new Started(parts, parts.newCourier(parts.node()::ownRequest)));
+        started.complete(new Started(parts, parts.newCopySender(parts.node()::ownRequest)));
     }
 
     /** Only for the steps of a line. */
@@ -91,16 +91,16 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
             return CompletableFuture.failedFuture(Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED, "too many dead letters wait for their queues", RETRY_AFTER));
         }
-        CompletableFuture<PublishOutcome> fate = new CompletableFuture<>();
+        CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
         long nowMs = WallClock.millis();
-        letters.line.handOver(() -> started.thenCompose(
+        letters.sequencer.handOver(() -> started.thenCompose(
                         ok -> plan(origin, DeathHeaders.noted(message, queue, cause, exchange, routingKey, nowMs)))
-                .thenCompose(copies -> sendEach(copies, attempts, fate))
+                .thenCompose(copies -> sendEach(copies, attempts, outcome))
                 .exceptionally(failure -> {
-                    fate.completeExceptionally(failure);
+                    outcome.completeExceptionally(failure);
                     return null;
                 }));
-        return fate.whenComplete((known, failure) -> giveBack(origin, letters, bytes))
+        return outcome.whenComplete((known, failure) -> giveBack(origin, letters, bytes))
                 .exceptionally(DeadLetterPublisher::ofUnsent)
                 .thenApply(known -> result(known, attempts));
     }
@@ -135,7 +135,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         MessageRoute all = route(origin, letter);
         MessageRoute route =
                 all.only(queue -> !cycle.contains(queue.getDeclaration().getName()));
-        CopyRouter.Made made = parts().copies().make(letter, route);
+        CopyRouter.Routed made = parts().copies().make(letter, route);
         List<MessageCopy> copies = made.copies();
         if (copies.isEmpty()
                 && all.queues().size() + all.delayed().size()
@@ -189,7 +189,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
 
     /** Like {@link CopySender#send}, without the copies that an earlier attempt has stored. */
     private CompletableFuture<Void> sendEach(
-            List<MessageCopy> copies, Attempts attempts, CompletableFuture<PublishOutcome> fate) {
+            List<MessageCopy> copies, Attempts attempts, CompletableFuture<PublishOutcome> outcome) {
         CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
         CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
         for (MessageCopy copy : copies) {
@@ -200,7 +200,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
             } else {
                 List<MessageCopy> due = List.of(attempts.hasTried(destination) ? withoutOverflow(copy) : copy);
                 begun = begun.thenCompose(
-                        ok -> started.join().courier.send(() -> CompletableFuture.completedFuture(due), one));
+                        ok -> started.join().copySender.send(() -> CompletableFuture.completedFuture(due), one));
             }
             all = all.thenCombine(one.exceptionally(unknown -> PublishOutcome.FAILED), (soFar, ofCopy) -> {
                 boolean isSent = ofCopy == PublishOutcome.STORED
@@ -209,7 +209,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                 return isSent && copy.isForUnknownReaders() ? soFar : soFar.and(ofCopy);
             });
         }
-        all.thenAccept(fate::complete);
+        all.thenAccept(outcome::complete);
         return begun;
     }
 
@@ -235,8 +235,8 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         return PublishOutcome.UNFIT;
     }
 
-    private Result result(PublishOutcome fate, Attempts attempts) {
-        Result result = switch (fate) {
+    private Result result(PublishOutcome outcome, Attempts attempts) {
+        Result result = switch (outcome) {
             case STORED -> Result.STORED;
             case GONE -> Result.UNROUTED;
             case REFUSED, NO_ROOM -> Result.FULL;
@@ -249,7 +249,7 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
                         .withUnknownOutcome();
         };
         if (attempts.end(result)) {
-            (fate == PublishOutcome.STORED ? parts().metrics().deadLetters : parts().metrics().unroutedDeadLetters)
+            (outcome == PublishOutcome.STORED ? parts().metrics().deadLetters : parts().metrics().unroutedDeadLetters)
                     .inc();
         }
         return result;

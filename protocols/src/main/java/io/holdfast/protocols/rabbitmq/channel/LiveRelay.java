@@ -15,13 +15,13 @@ import java.util.List;
 final class LiveRelay implements LiveTap {
     private final BrokerContext parts;
     private final SubjectRoutes routes;
-    private final CopySender courier;
+    private final CopySender copySender;
     private final MemoryShare memory;
 
     LiveRelay(BrokerContext parts, SubjectRoutes routes) {
         this.parts = parts;
         this.routes = routes;
-        courier = parts.newCourier(parts.node()::ownRequest);
+        copySender = parts.newCopySender(parts.node()::ownRequest);
         memory = parts.node().memory().share(MemoryUse.RELAYS);
     }
 
@@ -44,9 +44,9 @@ final class LiveRelay implements LiveTap {
         }
         long bytes = MessageSizes.bytes(live.record(), copies.size());
         if (memory.tryTake(bytes)) {
-            courier.sendAtOnce(copies).thenAccept(fate -> {
+            copySender.sendAtOnce(copies).thenAccept(outcome -> {
                 memory.release(bytes);
-                parts.metrics().fromSubject(fate);
+                parts.metrics().fromSubject(outcome);
             });
         } else if (!copies.isEmpty()) {
             parts.metrics().fromSubject(PublishOutcome.FAILED);

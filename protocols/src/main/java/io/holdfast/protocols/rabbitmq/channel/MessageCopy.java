@@ -42,7 +42,7 @@ sealed interface MessageCopy {
             @Nullable Supplier<CompletableFuture<PublishOutcome>> whenFull)
             implements MessageCopy {
         /** The fallback topic takes a message whether or not a session waits for it. So that copy does not make the message routed. */
-        PublishOutcome fate(PublishResult result) {
+        PublishOutcome outcome(PublishResult result) {
             return !result.hasError() && isForUnknownReaders() ? PublishOutcome.GONE : PublishOutcome.of(result);
         }
 

@@ -35,12 +35,12 @@ final class PublishOperation implements Operation<PublishToExchangeRequest, Publ
                 request.getBody());
         return new ChannelPublisher(parts, () -> context, DeclaredNames.namespace(request.getNamespace()), true)
                 .publish(message)
-                .thenApply(fate -> {
-                    parts.metrics().published(fate);
-                    fate.checkNotLost();
+                .thenApply(outcome -> {
+                    parts.metrics().published(outcome);
+                    outcome.checkNotLost();
                     return PublishToExchangeResponse.newBuilder()
                             .setHeader(parts.node().headers().header())
-                            .setRouted(fate == PublishOutcome.STORED)
+                            .setRouted(outcome == PublishOutcome.STORED)
                             .build();
                 });
     }

@@ -100,7 +100,7 @@ final class PublishValidator {
     }
 
     private List<MessageCopy> copies(BrokerMessage message, MessageRoute route, List<Subject> inboxes) {
-        CopyRouter.Made made = parts.copies().make(message, route);
+        CopyRouter.Routed made = parts.copies().make(message, route);
         List<MessageCopy> copies = made.copies();
         // A client that has not named the exchange of subjects itself is not refused for the subject.
         boolean isDirect = ExchangeAccess.isOfSubjects(namespace, message.exchange());

@@ -39,8 +39,8 @@ final class RelayPass {
     private final SubjectRoutes routes;
     private final PartitionReplica replica;
     private final Predicate<MessageCopy> isWanted;
-    private final CopySender courier;
-    private final FutureSequencer line;
+    private final CopySender copySender;
+    private final FutureSequencer sequencer;
     private final MemoryShare memory;
     private final List<CompletableFuture<?>> sent = new ArrayList<>();
     private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
@@ -66,8 +66,8 @@ final class RelayPass {
         this.isWanted = isWanted;
         recordsLeft = recordsMax;
         memory = parts.node().memory().share(MemoryUse.RELAYS);
-        courier = parts.newCourier(parts.node()::ownRequest);
-        line = new FutureSequencer(parts.node().executor());
+        copySender = parts.newCopySender(parts.node()::ownRequest);
+        sequencer = new FutureSequencer(parts.node().executor());
     }
 
     /**
@@ -128,14 +128,14 @@ final class RelayPass {
             for (MessageCopy copy : copies) {
                 all = all.thenCombine(send(copy, offset), PublishOutcome::and);
             }
-            all = all.whenComplete((fate, failure) -> memory.release(bytes));
+            all = all.whenComplete((outcome, failure) -> memory.release(bytes));
         } catch (Refusal invalid) {
             all = CompletableFuture.completedFuture(PublishOutcome.UNFIT);
         }
         recordsLeft--;
-        sent.add(all.thenAccept(fate -> {
-            parts.metrics().fromSubject(fate);
-            if (fate == PublishOutcome.UNFIT) {
+        sent.add(all.thenAccept(outcome -> {
+            parts.metrics().fromSubject(outcome);
+            if (outcome == PublishOutcome.UNFIT) {
                 LOG.warn(
                         "a bound queue cannot take the record {}/{}@{}, which is too large or invalid for it: read it from its topic",
                         topic.getName(),
@@ -167,15 +167,15 @@ final class RelayPass {
     /** A copy for a logged queue that is full or silent is no dead letter and no loss: a later pass repeats it. */
     private CompletableFuture<PublishOutcome> send(MessageCopy copy, long offset) {
         if (!(copy instanceof MessageCopy.Logged logged)) {
-            return courier.send(line, List.of(copy));
+            return copySender.send(sequencer, List.of(copy));
         }
-        return courier.send(line, List.of(logged.withoutOverflow())).thenApply(fate -> {
-            if (fate.published != Published.NOT_STORED || fate == PublishOutcome.UNFIT) {
-                return fate;
+        return copySender.send(sequencer, List.of(logged.withoutOverflow())).thenApply(outcome -> {
+            if (outcome.published != Published.NOT_STORED || outcome == PublishOutcome.UNFIT) {
+                return outcome;
             }
             misses.merge(
                     logged.topic().getTopicId(),
-                    new Miss(logged.topic().getName(), offset, fate == PublishOutcome.NO_ROOM),
+                    new Miss(logged.topic().getName(), offset, outcome == PublishOutcome.NO_ROOM),
                     (one, other) -> one.offset < other.offset ? one : other);
             return PublishOutcome.GONE;
         });

@@ -95,7 +95,7 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
-    public CompletableFuture<Optional<Got>> get(String queue) {
+    public CompletableFuture<Optional<GetResult>> get(String queue) {
         return consumers.get(queue);
     }
 
@@ -105,12 +105,12 @@ final class SessionChannel implements BrokerChannel {
         CompletableFuture<List<Published>> result = CompletableFuture.completedFuture(messages)
                 .thenCompose(all -> publisher.commit(
                         all.stream().map(this::withReplyAddress).toList(), held))
-                .whenComplete((fates, failure) -> {
+                .whenComplete((outcomes, failure) -> {
                     (failure == null ? parts.metrics().commits : parts.metrics().failedCommits).inc();
                     held.forEach(message -> message.settle(failure == null ? Verdict.ACCEPT : Verdict.RELEASE));
                 })
-                .thenApply(
-                        fates -> fates.stream().map(parts.metrics()::published).toList());
+                .thenApply(outcomes ->
+                        outcomes.stream().map(parts.metrics()::published).toList());
         committed = CompletableFuture.allOf(committed, result.exceptionally(failure -> List.of()));
         return result;
     }

@@ -35,7 +35,7 @@ final class SubjectCopies {
             MetadataImage image,
             BrokerMessage message,
             MessageRoute route,
-            CopyRouter.Made made,
+            CopyRouter.Routed made,
             Permission permission) {
         Subject subject = route.reachesSubjects() || route.reachesSubjectsDelayed()
                 ? RoutingKeySubjects.subject(message.routingKey())

@@ -47,8 +47,9 @@ final class SubjectQueues implements BoundQueues {
     }
 
     private final class QueueSender implements BoundQueues.Sender {
-        private final FutureSequencer line = new FutureSequencer(parts.node().executor());
-        private final CopySender courier = parts.newCourier(parts.node()::ownRequest);
+        private final FutureSequencer sequencer =
+                new FutureSequencer(parts.node().executor());
+        private final CopySender copySender = parts.newCopySender(parts.node()::ownRequest);
 
         @Override
         public CompletableFuture<Void> send(Routed routed) {
@@ -64,29 +65,30 @@ final class SubjectQueues implements BoundQueues {
             boolean isTooLarge = copies.removeIf(copy -> copy instanceof MessageCopy.Logged logged
                     && match.live().record().sizeInBytes()
                             > logged.bytesMax(parts.node().state().image(), limits));
-            return courier.send(line, copies)
+            return copySender
+                    .send(sequencer, copies)
                     .thenAccept(known -> check(isTooLarge ? known.and(PublishOutcome.UNFIT) : known));
         }
 
-        private void check(PublishOutcome fate) {
-            parts.metrics().fromSubject(fate);
-            if (fate == PublishOutcome.REFUSED || fate == PublishOutcome.NO_ROOM) {
+        private void check(PublishOutcome outcome) {
+            parts.metrics().fromSubject(outcome);
+            if (outcome == PublishOutcome.REFUSED || outcome == PublishOutcome.NO_ROOM) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_TOPIC_FULL,
                         "try again later: a queue that is bound to amq.topic is full",
-                        fate == PublishOutcome.REFUSED ? Map.of(OVERFLOW, "true") : Map.of());
+                        outcome == PublishOutcome.REFUSED ? Map.of(OVERFLOW, "true") : Map.of());
             }
-            if (fate == PublishOutcome.UNFIT) {
+            if (outcome == PublishOutcome.UNFIT) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
                         "send a smaller message: a queue that is bound to amq.topic does not take this one");
             }
-            fate.checkNotLost();
+            outcome.checkNotLost();
         }
 
         @Override
         public @Nullable CompletableFuture<Void> pause() {
-            return courier.pause(line);
+            return copySender.pause(sequencer);
         }
     }
 }

@@ -46,13 +46,13 @@ final class MemoryQueue implements QueueAccess {
     private final QueueClock clock;
     private final QueueMemory.Share memory;
     private final PendingDeadLetters deadLetters;
-    private final QueueTimer alarm;
+    private final QueueTimer queueTimer;
     private final Runnable whenAbandoned;
     private final CompletableFuture<Void> undeclared = new CompletableFuture<>();
 
     // Guarded by this object.
     private final QueueContents contents;
-    private final ConsumerSelector<Taker> takers = new ConsumerSelector<>();
+    private final ConsumerSelector<Subscriber> subscribers = new ConsumerSelector<>();
     private List<Runnable> afterStep = new ArrayList<>();
     private long usedAt;
     private long progressAt;
@@ -73,9 +73,9 @@ final class MemoryQueue implements QueueAccess {
         deadLetters = new PendingDeadLetters(declaration, settings, memory, node);
         contents = new QueueContents(settings, memory, deadLetters);
         isSingleActive = settings.isSingleActiveConsumer();
-        takers.setSingleActive(isSingleActive);
+        subscribers.setSingleActive(isSingleActive);
         usedAt = clock.now();
-        alarm = new QueueTimer(clock, this::advance);
+        queueTimer = new QueueTimer(clock, this::advance);
     }
 
     /** Does what is due, and sets the timer. The owner calls it once at the start. */
@@ -101,23 +101,23 @@ final class MemoryQueue implements QueueAccess {
     }
 
     private boolean slowsPublishers(long now) {
-        return takers.size() > 0 && now - progressAt < STUCK_NANOS && memory.isFilling();
+        return subscribers.size() > 0 && now - progressAt < STUCK_NANOS && memory.isFilling();
     }
 
     @Override
     public CompletableFuture<QueueSubscription> subscribe(
             boolean isExclusive, int priority, int room, QueueSubscription.Sink sink) {
         return step(now -> {
-            Taker taker = new Taker(sink, room);
-            if ((isExclusive && isSingleActive) || !takers.add(taker, isExclusive, priority)) {
+            Subscriber subscriber = new Subscriber(sink, room);
+            if ((isExclusive && isSingleActive) || !subscribers.add(subscriber, isExclusive, priority)) {
                 String why = isExclusive ? "it takes no exclusive consumer" : "it has an exclusive consumer";
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_CONSUMER_EXCLUSIVE,
                         "queue '" + declaration.getName() + "' in exclusive use: " + why);
             }
             progressAt = now;
-            takers.setReady(taker, taker.hasRoom());
-            return CompletableFuture.completedFuture(taker);
+            subscribers.setReady(subscriber, subscriber.hasRoom());
+            return CompletableFuture.completedFuture(subscriber);
         });
     }
 
@@ -126,7 +126,7 @@ final class MemoryQueue implements QueueAccess {
         return step(now -> {
             usedAt = now;
             return CompletableFuture.completedFuture(
-                    Optional.ofNullable(contents.hold()).map(Loan::new));
+                    Optional.ofNullable(contents.hold()).map(Delivery::new));
         });
     }
 
@@ -137,8 +137,8 @@ final class MemoryQueue implements QueueAccess {
             return CompletableFuture.completedFuture(QueueCounts.newBuilder()
                     .setReady(contents.ready())
                     .setHeld(contents.held())
-                    .setConsumers(takers.size())
-                    .setUnusedFor(Durations.fromNanos(takers.size() > 0 ? 0 : now - usedAt))
+                    .setConsumers(subscribers.size())
+                    .setUnusedFor(Durations.fromNanos(subscribers.size() > 0 ? 0 : now - usedAt))
                     .build());
         });
     }
@@ -146,7 +146,7 @@ final class MemoryQueue implements QueueAccess {
     @Override
     public CompletableFuture<Boolean> closeIf(boolean isUnused, boolean isEmpty) {
         return step(now -> {
-            boolean ends = (!isUnused || takers.size() == 0) && (!isEmpty || contents.ready() == 0);
+            boolean ends = (!isUnused || subscribers.size() == 0) && (!isEmpty || contents.ready() == 0);
             if (ends) {
                 abandon();
             }
@@ -171,10 +171,10 @@ final class MemoryQueue implements QueueAccess {
     private void end() {
         isClosed = true;
         contents.drop();
-        alarm.cancel();
-        for (Taker taker : takers.all()) {
-            takers.remove(taker);
-            afterStep.add(() -> taker.sink.ended(notFound()));
+        queueTimer.cancel();
+        for (Subscriber subscriber : subscribers.all()) {
+            subscribers.remove(subscriber);
+            afterStep.add(() -> subscriber.sink.ended(notFound()));
         }
         freePublishers();
     }
@@ -241,7 +241,7 @@ final class MemoryQueue implements QueueAccess {
     }
 
     private long unusedDeadline() {
-        return expires == null || takers.size() > 0 ? QueuedMessage.NEVER : usedAt + expires.toNanos();
+        return expires == null || subscribers.size() > 0 ? QueuedMessage.NEVER : usedAt + expires.toNanos();
     }
 
     private void finishStep(long now) {
@@ -249,15 +249,15 @@ final class MemoryQueue implements QueueAccess {
         if (drained != null && (drainedBy <= now || !slowsPublishers(now))) {
             freePublishers();
         }
-        alarm.ringBy(Math.min(contents.nextDeadline(), Math.min(unusedDeadline(), drainedBy)));
+        queueTimer.ringBy(Math.min(contents.nextDeadline(), Math.min(unusedDeadline(), drainedBy)));
     }
 
     private void deliver(long now) {
-        List<Taker> served = new ArrayList<>(0);
-        takers.distribute(Ints.saturatedCast(contents.ready()), taker -> taker.offerNext(served));
-        for (Taker taker : served) {
-            takers.setReady(taker, taker.hasRoom());
-            afterStep.add(taker.sink::wake);
+        List<Subscriber> served = new ArrayList<>(0);
+        subscribers.distribute(Ints.saturatedCast(contents.ready()), subscriber -> subscriber.offerNext(served));
+        for (Subscriber subscriber : served) {
+            subscribers.setReady(subscriber, subscriber.hasRoom());
+            afterStep.add(subscriber.sink::wake);
         }
         contents.trim(now);
     }
@@ -272,15 +272,15 @@ final class MemoryQueue implements QueueAccess {
     }
 
     /** A consumer, as the queue knows it. */
-    private final class Taker implements QueueSubscription {
+    private final class Subscriber implements QueueSubscription {
         private final Sink sink;
-        private final Deque<Loan> untaken = new ArrayDeque<>();
+        private final Deque<Delivery> untaken = new ArrayDeque<>();
         private long untakenBytes;
         private int round;
         private long taken;
         private int room;
 
-        Taker(Sink sink, int room) {
+        Subscriber(Sink sink, int room) {
             this.sink = sink;
             this.room = room;
         }
@@ -289,18 +289,18 @@ final class MemoryQueue implements QueueAccess {
             return untaken.size() < room && untakenBytes < WINDOW_BYTES;
         }
 
-        boolean offerNext(List<Taker> served) {
+        boolean offerNext(List<Subscriber> served) {
             QueuedMessage entry = hasRoom() ? contents.hold() : null;
             if (entry == null) {
                 return false;
             }
-            Loan loan = new Loan(entry);
-            untaken.add(loan);
+            Delivery delivery = new Delivery(entry);
+            untaken.add(delivery);
             untakenBytes += entry.bytes;
             if (Iterables.getLast(served, null) != this) {
                 served.add(this);
             }
-            sink.offer(round, loan);
+            sink.offer(round, delivery);
             return true;
         }
 
@@ -313,7 +313,7 @@ final class MemoryQueue implements QueueAccess {
                 }
                 round = newRound;
                 room = newRoom;
-                takers.setReady(this, hasRoom());
+                subscribers.setReady(this, hasRoom());
             });
         }
 
@@ -324,9 +324,9 @@ final class MemoryQueue implements QueueAccess {
         }
 
         private void takeBack(long now) {
-            for (Loan loan : untaken) {
-                if (loan.end()) {
-                    contents.takeBack(loan.entry, now);
+            for (Delivery delivery : untaken) {
+                if (delivery.end()) {
+                    contents.takeBack(delivery.entry, now);
                 }
             }
             untaken.clear();
@@ -343,9 +343,9 @@ final class MemoryQueue implements QueueAccess {
             CompletableFuture<Void> left = run(now -> {
                 hasTaken(total);
                 takeBack(now);
-                if (takers.remove(this)) {
+                if (subscribers.remove(this)) {
                     usedAt = now;
-                    if (takers.size() == 0 && declaration.getAutoDelete()) {
+                    if (subscribers.size() == 0 && declaration.getAutoDelete()) {
                         abandon();
                         return undeclared;
                     }
@@ -357,12 +357,12 @@ final class MemoryQueue implements QueueAccess {
     }
 
     /** One delivery of a message. */
-    private final class Loan implements OfferedMessage {
+    private final class Delivery implements OfferedMessage {
         private final QueuedMessage entry;
         private final int deliveryCount;
         private boolean hasEnded;
 
-        Loan(QueuedMessage entry) {
+        Delivery(QueuedMessage entry) {
             this.entry = entry;
             deliveryCount = entry.deliveries;
         }

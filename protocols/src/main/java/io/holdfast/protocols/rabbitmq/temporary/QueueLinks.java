@@ -30,9 +30,9 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
     private final MemoryShare memory;
     private final Executor executor;
     /** A link that has ended stays until the next tick. So a dead node costs one connection per second, not one per message. */
-    private final Map<Integer, RemoteQueueClient> guests = new ConcurrentHashMap<>();
+    private final Map<Integer, RemoteQueueClient> clients = new ConcurrentHashMap<>();
 
-    private final Set<RemoteQueueServer> hosts = ConcurrentHashMap.newKeySet();
+    private final Set<RemoteQueueServer> servers = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     /** @param channels opens a new channel to a node */
@@ -50,16 +50,16 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
         this.executor = executor;
         metrics.gauge(
                 "link.entries",
-                () -> guests.values().stream()
+                () -> clients.values().stream()
                                 .mapToLong(RemoteQueueClient::size)
                                 .sum()
-                        + hosts.stream().mapToLong(RemoteQueueServer::size).sum());
+                        + servers.stream().mapToLong(RemoteQueueServer::size).sum());
     }
 
     RemoteQueueClient to(int node) {
-        RemoteQueueClient link = guests.get(node);
+        RemoteQueueClient link = clients.get(node);
         if (link == null) {
-            link = guests.computeIfAbsent(node, this::dial);
+            link = clients.computeIfAbsent(node, this::dial);
         }
         if (isClosed) {
             link.end();
@@ -80,25 +80,25 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
 
     @Nullable
     CompletableFuture<Void> pause(int node) {
-        RemoteQueueClient link = guests.get(node);
+        RemoteQueueClient link = clients.get(node);
         return link == null ? null : link.pause();
     }
 
     CompletableFuture<Void> synced() {
         return CompletableFuture.allOf(
-                guests.values().stream().map(RemoteQueueClient::synced).toArray(CompletableFuture[]::new));
+                clients.values().stream().map(RemoteQueueClient::synced).toArray(CompletableFuture[]::new));
     }
 
     boolean hasLinks() {
-        return !guests.isEmpty() || !hosts.isEmpty();
+        return !clients.isEmpty() || !servers.isEmpty();
     }
 
     /** Once per second. */
     void tick() {
-        guests.values().removeIf(PeerStream::hasEnded);
-        hosts.removeIf(PeerStream::hasEnded);
-        guests.values().forEach(link -> link.tick(SILENT_TICKS_MAX));
-        hosts.forEach(link -> link.tick(SILENT_TICKS_MAX));
+        clients.values().removeIf(PeerStream::hasEnded);
+        servers.removeIf(PeerStream::hasEnded);
+        clients.values().forEach(link -> link.tick(SILENT_TICKS_MAX));
+        servers.forEach(link -> link.tick(SILENT_TICKS_MAX));
     }
 
     @Override
@@ -107,7 +107,7 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
         RemoteQueueServer link = new RemoteQueueServer(transport, queues, rows, executor);
         StreamObserver<UseRequest> requests =
                 transport.accept(responses, new Handlers<>(link::received, cause -> link.end()));
-        hosts.add(link);
+        servers.add(link);
         if (isClosed) {
             link.end();
         }
@@ -117,7 +117,7 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
     @Override
     public void close() {
         isClosed = true;
-        guests.values().forEach(PeerStream::end);
-        hosts.forEach(PeerStream::end);
+        clients.values().forEach(PeerStream::end);
+        servers.forEach(PeerStream::end);
     }
 }

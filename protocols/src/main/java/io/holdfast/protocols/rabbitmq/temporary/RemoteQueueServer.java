@@ -130,7 +130,8 @@ final class RemoteQueueServer extends PeerStream<TemporaryEvent> {
         long id = call.getId();
         onQueue(
                 call,
-                queue -> queue.subscribe(terms.getExclusive(), terms.getPriority(), terms.getRoom(), new Guest(id)),
+                queue -> queue.subscribe(
+                        terms.getExclusive(), terms.getPriority(), terms.getRoom(), new RemoteConsumer(id)),
                 (event, subscription) -> consumers.put(id, subscription));
     }
 
@@ -221,10 +222,10 @@ final class RemoteQueueServer extends PeerStream<TemporaryEvent> {
     }
 
     /** A consumer on the other node. */
-    private final class Guest implements QueueSubscription.Sink {
+    private final class RemoteConsumer implements QueueSubscription.Sink {
         private final long id;
 
-        Guest(long id) {
+        RemoteConsumer(long id) {
             this.id = id;
         }
 

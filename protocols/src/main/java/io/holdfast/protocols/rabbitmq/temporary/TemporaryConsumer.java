@@ -61,11 +61,11 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     }
 
     static CompletableFuture<QueueConsumer> start(QueueAccess queue, ConsumerOptions terms, MessageReceiver receiver) {
-        TemporaryConsumer feed = new TemporaryConsumer(terms, receiver);
-        feed.announced = feed.credits.available(WINDOW);
-        return queue.subscribe(terms.isExclusive(), terms.priority(), feed.announced, feed)
-                .whenComplete(feed::subscribed)
-                .thenApply(started -> feed);
+        TemporaryConsumer consumer = new TemporaryConsumer(terms, receiver);
+        consumer.announced = consumer.credits.available(WINDOW);
+        return queue.subscribe(terms.isExclusive(), terms.priority(), consumer.announced, consumer)
+                .whenComplete(consumer::subscribed)
+                .thenApply(started -> consumer);
     }
 
     private void subscribed(@Nullable QueueSubscription started, @Nullable Throwable failure) {
@@ -150,18 +150,18 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     }
 
     private void pass(QueueSubscription queue, List<OfferedMessage> offered) {
-        int paid = Math.min(advance, offered.size());
-        advance -= paid;
-        paid += credits.take(offered.size() - paid);
-        taken += paid;
-        if (paid < offered.size()) {
+        int credited = Math.min(advance, offered.size());
+        advance -= credited;
+        credited += credits.take(offered.size() - credited);
+        taken += credited;
+        if (credited < offered.size()) {
             round++;
             takesInAdvance = true;
         }
         allow(queue, takesInAdvance ? advance : credits.available(WINDOW));
-        forget(offered.subList(paid, offered.size()));
-        if (paid > 0) {
-            receive(offered.subList(0, paid));
+        forget(offered.subList(credited, offered.size()));
+        if (credited > 0) {
+            receive(offered.subList(0, credited));
         }
         if (takesInAdvance) {
             wakeUp.run();
@@ -169,18 +169,18 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     }
 
     private void receive(List<OfferedMessage> messages) {
-        List<HeldMessage> paid = new ArrayList<>(messages.size());
+        List<HeldMessage> credited = new ArrayList<>(messages.size());
         CompletableFuture<Void> sent = new CompletableFuture<>();
         for (OfferedMessage message : messages) {
             message.countUntil(sent);
-            paid.add(new Paid(message));
+            credited.add(new CreditedMessage(message));
         }
         try {
-            receiverReady = wakeAfter(receiver.receive(paid).whenComplete((room, failure) -> sent.complete(null)));
+            receiverReady = wakeAfter(receiver.receive(credited).whenComplete((room, failure) -> sent.complete(null)));
         } catch (RuntimeException e) {
             sent.complete(null);
             ended(Errors.refusal(e));
-            paid.forEach(message -> message.settle(Verdict.RELEASE));
+            credited.forEach(message -> message.settle(Verdict.RELEASE));
         }
     }
 
@@ -218,11 +218,11 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     }
 
     /** A message that has taken credit. */
-    private final class Paid implements HeldMessage {
+    private final class CreditedMessage implements HeldMessage {
         private final HeldMessage held;
         private final AtomicBoolean isSettled = new AtomicBoolean();
 
-        Paid(HeldMessage held) {
+        CreditedMessage(HeldMessage held) {
             this.held = held;
         }
 

@@ -108,7 +108,7 @@ public final class ScriptedBroker {
         }
 
         @Override
-        public CompletableFuture<Optional<Got>> get(String queue) {
+        public CompletableFuture<Optional<GetResult>> get(String queue) {
             return request("get " + queue);
         }
 

@@ -10,26 +10,26 @@ import java.util.function.Consumer;
 
 /** A link from another node to a {@link FakeNode}. Nothing travels until the test says so. */
 final class FakeLink {
-    final RemoteQueueClient guest;
+    final RemoteQueueClient client;
     final RemoteQueueServer host;
-    final MemoryShare guestMemory = MemoryShare.of(128 << 20);
-    long guestIndex;
+    final MemoryShare clientMemory = MemoryShare.of(128 << 20);
+    long clientIndex;
 
     private final Queue<Runnable> work = new ArrayDeque<>();
     private boolean isCut;
 
     FakeLink(FakeNode node) {
-        guest = new RemoteQueueClient(
-                1, wire(this::toHost), () -> guestIndex, node::linksShareMessages, guestMemory, work::add);
-        host = new RemoteQueueServer(wire(this::toGuest), node.queues, node, work::add);
+        client = new RemoteQueueClient(
+                1, wire(this::toHost), () -> clientIndex, node::linksShareMessages, clientMemory, work::add);
+        host = new RemoteQueueServer(wire(this::toClient), node.queues, node, work::add);
     }
 
     private void toHost(UseRequest request) {
         host.received(request);
     }
 
-    private void toGuest(UseResponse response) {
-        guest.received(response);
+    private void toClient(UseResponse response) {
+        client.received(response);
     }
 
     private <M> PeerTransport<M> wire(Consumer<M> other) {
@@ -44,7 +44,7 @@ final class FakeLink {
             @Override
             public void close() {
                 if (!isCut) {
-                    guest.end();
+                    client.end();
                     host.end();
                 }
             }

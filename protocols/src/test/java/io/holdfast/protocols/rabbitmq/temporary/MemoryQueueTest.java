@@ -91,7 +91,7 @@ class MemoryQueueTest {
     }
 
     @Test
-    void shouldGiveAMessageThatCannotWaitToAnotherConsumerIfTheFirstCannotPay() {
+    void shouldGiveAMessageThatCannotWaitToAnotherConsumerIfTheFirstHasNoCredit() {
         MemoryQueue queue = node.queue("work", Map.of("x-message-ttl", 0));
         Credit shared = new Credit(1);
         Receiver first = new Receiver(queue, shared);

@@ -30,7 +30,7 @@ class QueueLinkTest {
     private final FakeLink link = new FakeLink(node);
     private final DeclaredQueue row = node.declare(declaration("work", Map.of()));
     private final MemoryQueue local = node.open(row);
-    private final RemoteQueue remote = new RemoteQueue(link.guest, row);
+    private final RemoteQueue remote = new RemoteQueue(link.client, row);
 
     @Test
     void shouldCarryAllPartsOfAMessage() {
@@ -109,7 +109,7 @@ class QueueLinkTest {
 
         link.cut();
         CompletableFuture<Boolean> lost = remote.add(message("d"), Duration.ZERO);
-        CompletableFuture<Void> synced = link.guest.synced();
+        CompletableFuture<Void> synced = link.client.synced();
         tick(QueueLinks.SILENT_TICKS_MAX + 1);
 
         assertThat(near.bodies()).containsExactly("a", "b", "c");
@@ -118,12 +118,12 @@ class QueueLinkTest {
         assertThat(reason(lost)).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE);
         assertThat(synced).isCompleted();
         assertThat(far.cancel()).isCompleted();
-        assertThat(link.guest.size() + link.host.size()).isZero();
+        assertThat(link.client.size() + link.host.size()).isZero();
     }
 
     private void tick(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            link.guest.tick(QueueLinks.SILENT_TICKS_MAX);
+            link.client.tick(QueueLinks.SILENT_TICKS_MAX);
             link.host.tick(QueueLinks.SILENT_TICKS_MAX);
             link.carry();
         }
@@ -134,24 +134,24 @@ class QueueLinkTest {
         String large = "x".repeat(1 << 20);
         List<CompletableFuture<Boolean>> adds = new ArrayList<>();
         IntStream.range(0, 3).forEach(i -> adds.add(remote.add(message(large), Duration.ZERO)));
-        assertThat(link.guest.pause()).isNull();
+        assertThat(link.client.pause()).isNull();
 
         IntStream.range(3, 32).forEach(i -> adds.add(remote.add(message(large), Duration.ZERO)));
-        CompletableFuture<Void> pause = link.guest.pause();
+        CompletableFuture<Void> pause = link.client.pause();
         assertThat(pause).isNotDone();
         assertThat(reason(remote.add(message(large), Duration.ZERO))).isEqualTo(ErrorReason.ERROR_REASON_UNAVAILABLE);
         link.carry();
 
         assertThat(pause).isCompleted();
-        assertThat(link.guest.pause()).isNull();
+        assertThat(link.client.pause()).isNull();
         assertThat(adds).allMatch(added -> added.getNow(false));
     }
 
     @Test
     void shouldWaitInOrderForAQueueThatItsNodeHasNotLearnedOfYet() {
         DeclaredQueue late = node.row(declaration("late", Map.of()));
-        link.guestIndex = 1;
-        CompletableFuture<Boolean> added = new RemoteQueue(link.guest, late).add(message("a"), Duration.ZERO);
+        link.clientIndex = 1;
+        CompletableFuture<Boolean> added = new RemoteQueue(link.client, late).add(message("a"), Duration.ZERO);
         link.carry();
         CompletableFuture<Long> later = remote.purge();
         link.carry();
@@ -169,10 +169,10 @@ class QueueLinkTest {
     @Test
     void shouldMakeThousandsOfCallsThatHaveWaitedForTheMetadata() {
         DeclaredQueue late = node.row(declaration("late", Map.of()));
-        link.guestIndex = 1;
+        link.clientIndex = 1;
         List<CompletableFuture<Boolean>> adds = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
-            adds.add(new RemoteQueue(link.guest, late).add(message("a"), Duration.ZERO));
+            adds.add(new RemoteQueue(link.client, late).add(message("a"), Duration.ZERO));
             link.carry();
         }
 
@@ -206,7 +206,7 @@ class QueueLinkTest {
                     Map.of("x-message-ttl", 3_600_000, "x-expires", i % 3 == 0 ? 1 : 3_600_000);
             DeclaredQueue passing =
                     node.declare(declaration("queue" + i, arguments).setAutoDelete(i % 3 == 1));
-            QueueAccess queue = i % 2 == 0 ? node.open(passing) : new RemoteQueue(link.guest, passing);
+            QueueAccess queue = i % 2 == 0 ? node.open(passing) : new RemoteQueue(link.client, passing);
             Receiver receiver = new Receiver(queue, shared);
             add(queue, "held", "held", "ready");
             queue.add(message("delayed"), Duration.ofHours(1));
@@ -227,7 +227,7 @@ class QueueLinkTest {
         assertThat(node.metric("queues")).isZero();
         assertThat(node.metric("bytes")).isZero();
         assertThat(node.clock.timers()).isZero();
-        assertThat(link.guest.size() + link.host.size()).isZero();
+        assertThat(link.client.size() + link.host.size()).isZero();
         assertThat(shared.available(() -> {})).isEqualTo(2);
     }
 
@@ -235,7 +235,7 @@ class QueueLinkTest {
     void shouldCarryAMessageOnceForAllQueuesAndOnceForAllConsumers() {
         BrokerMessage large = message("x".repeat(1 << 20));
         List<RemoteQueue> queues = IntStream.range(0, 200)
-                .mapToObj(i -> new RemoteQueue(link.guest, node.declare(declaration("q" + i, Map.of()))))
+                .mapToObj(i -> new RemoteQueue(link.client, node.declare(declaration("q" + i, Map.of()))))
                 .toList();
         queues.forEach(queue -> queue.add(large, Duration.ZERO));
         link.carry();
@@ -249,11 +249,11 @@ class QueueLinkTest {
 
         assertThat(got).hasSize(200).allMatch(held -> held.message().equals(large));
         assertThat(node.metric("bytes")).isBetween(1L << 20, 2L << 20);
-        assertThat(link.guestMemory.used()).isBetween(1L << 20, 2L << 20);
+        assertThat(link.clientMemory.used()).isBetween(1L << 20, 2L << 20);
         got.forEach(held -> held.settle(Verdict.ACCEPT));
         link.carry();
         assertThat(node.metric("bytes")).isZero();
-        assertThat(link.guestMemory.used()).isZero();
+        assertThat(link.clientMemory.used()).isZero();
         assertThat(link.host.size()).as("only the consumers").isEqualTo(200);
     }
 
@@ -268,11 +268,11 @@ class QueueLinkTest {
         link.carry();
 
         assertThat(receiver.messages).extracting(HeldMessage::message).containsExactly(large, large);
-        assertThat(link.guestMemory.used()).isGreaterThan(200_000);
-        link.guest.end();
+        assertThat(link.clientMemory.used()).isGreaterThan(200_000);
+        link.client.end();
         link.carry();
         receiver.messages.get(0).settle(Verdict.RELEASE);
-        assertThat(link.guestMemory.used()).isZero();
+        assertThat(link.clientMemory.used()).isZero();
     }
 
     @Test

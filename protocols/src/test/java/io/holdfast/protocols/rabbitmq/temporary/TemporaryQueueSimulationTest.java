@@ -62,7 +62,7 @@ class TemporaryQueueSimulationTest {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             row = node.declare(FakeNode.declaration("queue", arguments()));
             boolean isRemote = seed % 2 == 1;
-            queue = isRemote ? new RemoteQueue(link.guest, row) : node.open(row);
+            queue = isRemote ? new RemoteQueue(link.client, row) : node.open(row);
             model = new QueueModel(QueueSettings.of(row.getDeclaration()), isRemote);
         }
 
@@ -105,7 +105,7 @@ class TemporaryQueueSimulationTest {
             link.carry();
             assertThat(node.deadLetters).isEmpty();
             assertThat(node.metric("bytes")).isZero();
-            assertThat(node.clock.timers() + link.guest.size() + link.host.size())
+            assertThat(node.clock.timers() + link.client.size() + link.host.size())
                     .isZero();
         }
 

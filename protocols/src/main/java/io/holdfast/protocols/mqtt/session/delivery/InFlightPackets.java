@@ -21,14 +21,14 @@ final class InFlightPackets {
     private final int window;
 
     /** In the order of their first delivery. */
-    private final Map<Integer, Flight> flights = new LinkedHashMap<>(2);
+    private final Map<Integer, Packet> inFlight = new LinkedHashMap<>(2);
 
     /** Those of earlier connections that this one has not got yet. */
-    private final Set<Flight> toRepeat = new LinkedHashSet<>(0);
+    private final Set<Packet> toRepeat = new LinkedHashSet<>(0);
 
     private int lastPacketId;
 
-    static final class Flight {
+    static final class Packet {
         final int packetId;
         final Qos qos;
         final OutgoingMessage.Origin origin;
@@ -36,7 +36,7 @@ final class InFlightPackets {
         /** The client has got the message of QoS 2. */
         boolean isReleased;
 
-        Flight(int packetId, Qos qos, OutgoingMessage.Origin origin) {
+        Packet(int packetId, Qos qos, OutgoingMessage.Origin origin) {
             this.packetId = packetId;
             this.qos = qos;
             this.origin = origin;
@@ -47,65 +47,65 @@ final class InFlightPackets {
         window = Math.min(receiveMax, IN_FLIGHT_MAX);
         lastPacketId = stored.getLastPacketId();
         for (StoredFlight one : stored.getFlightsList()) {
-            Flight flight = new Flight(
+            Packet unacked = new Packet(
                     one.getPacketId(),
                     Qos.of(one.getQos()),
                     one.getRetainedSubject().isEmpty()
                             ? new OutgoingMessage.InLog(one.getTopicId(), one.getPartition(), one.getOffset())
                             : new OutgoingMessage.IsRetained(Subject.parse(one.getRetainedSubject())));
-            flight.isReleased = one.getReleased();
-            flights.put(flight.packetId, flight);
+            unacked.isReleased = one.getReleased();
+            inFlight.put(unacked.packetId, unacked);
         }
-        toRepeat.addAll(flights.values());
+        toRepeat.addAll(inFlight.values());
     }
 
     /** Whether the client takes another delivery. */
     boolean hasRoom() {
-        return flights.size() - toRepeat.size() < window;
+        return inFlight.size() - toRepeat.size() < window;
     }
 
     /** Null if this connection has got all of the earlier ones. */
     @Nullable
-    Flight nextToRepeat() {
+    Packet nextToRepeat() {
         return toRepeat.isEmpty() ? null : toRepeat.iterator().next();
     }
 
     /** Returns false if the client has answered the flight meanwhile, so that it needs no repetition. */
-    boolean repeats(Flight flight) {
-        return toRepeat.remove(flight);
+    boolean repeats(Packet unacked) {
+        return toRepeat.remove(unacked);
     }
 
-    Flight add(Qos qos, OutgoingMessage.Origin origin) {
-        Flight flight = new Flight(nextPacketId(), qos, origin);
-        flights.put(flight.packetId, flight);
-        return flight;
+    Packet add(Qos qos, OutgoingMessage.Origin origin) {
+        Packet unacked = new Packet(nextPacketId(), qos, origin);
+        inFlight.put(unacked.packetId, unacked);
+        return unacked;
     }
 
     int nextPacketId() {
         do {
             lastPacketId = lastPacketId % PACKET_ID_MAX + 1;
-        } while (flights.containsKey(lastPacketId));
+        } while (inFlight.containsKey(lastPacketId));
         return lastPacketId;
     }
 
     @Nullable
-    Flight get(int packetId) {
-        return flights.get(packetId);
+    Packet get(int packetId) {
+        return inFlight.get(packetId);
     }
 
     /** The message is not sent again. */
-    void remove(Flight flight) {
-        flights.remove(flight.packetId, flight);
-        toRepeat.remove(flight);
-        if (flight.origin instanceof OutgoingMessage.Leased leased) {
+    void remove(Packet unacked) {
+        inFlight.remove(unacked.packetId, unacked);
+        toRepeat.remove(unacked);
+        if (unacked.origin instanceof OutgoingMessage.Leased leased) {
             leased.lease().settle(HeldMessage.Verdict.ACCEPT);
         }
     }
 
     /** Other members of their groups get the messages of shared subscriptions. */
     void releaseLeases() {
-        for (Flight flight : flights.values()) {
-            if (flight.origin instanceof OutgoingMessage.Leased leased) {
+        for (Packet unacked : inFlight.values()) {
+            if (unacked.origin instanceof OutgoingMessage.Leased leased) {
                 leased.lease().settle(HeldMessage.Verdict.RELEASE);
             }
         }
@@ -113,16 +113,16 @@ final class InFlightPackets {
 
     void addTo(DeliveryProgress.Builder progress) {
         progress.setLastPacketId(lastPacketId);
-        for (Flight flight : flights.values()) {
+        for (Packet unacked : inFlight.values()) {
             StoredFlight.Builder stored = StoredFlight.newBuilder()
-                    .setPacketId(flight.packetId)
-                    .setQos(flight.qos.level())
-                    .setReleased(flight.isReleased);
-            if (flight.origin instanceof OutgoingMessage.InLog at) {
+                    .setPacketId(unacked.packetId)
+                    .setQos(unacked.qos.level())
+                    .setReleased(unacked.isReleased);
+            if (unacked.origin instanceof OutgoingMessage.InLog at) {
                 progress.addFlights(stored.setTopicId(at.topicId())
                         .setPartition(at.partition())
                         .setOffset(at.offset()));
-            } else if (flight.origin instanceof OutgoingMessage.IsRetained retained) {
+            } else if (unacked.origin instanceof OutgoingMessage.IsRetained retained) {
                 progress.addFlights(stored.setRetainedSubject(retained.subject().toString()));
             }
         }

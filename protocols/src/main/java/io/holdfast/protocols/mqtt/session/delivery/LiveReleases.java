@@ -22,16 +22,16 @@ final class LiveReleases {
 
     private final DeliveryContext resources;
     private final SessionConnection client;
-    private final MessageSources supplies;
-    private final QosSender outflow;
+    private final MessageSources sources;
+    private final QosSender qosSender;
     private int holdingTicks;
     private boolean isTimerSet;
 
-    LiveReleases(DeliveryContext resources, SessionConnection client, MessageSources supplies, QosSender outflow) {
+    LiveReleases(DeliveryContext resources, SessionConnection client, MessageSources sources, QosSender qosSender) {
         this.resources = resources;
         this.client = client;
-        this.supplies = supplies;
-        this.outflow = outflow;
+        this.sources = sources;
+        this.qosSender = qosSender;
         order = new LiveOrder(client.listener(), () -> client.thread().execute(this::release));
     }
 
@@ -56,17 +56,17 @@ final class LiveReleases {
 
     /** The client gets a record of the log next. The retained messages of the same batch have come before it. */
     void releaseBefore(Subject subject, RecordLocation next) {
-        order.scannedUntil(supplies.retained.firstUnfinished());
+        order.scannedUntil(sources.retained.firstUnfinished());
         order.releaseBefore(subject, next);
     }
 
     void release() {
-        if (!outflow.hasSentAllTaken()) {
+        if (!qosSender.hasSentAllTaken()) {
             return;
         }
-        order.scannedUntil(supplies.retained.firstUnfinished());
+        order.scannedUntil(sources.retained.firstUnfinished());
         if (order.isHolding()) {
-            order.release(supplies.log.passed());
+            order.release(sources.log.passed());
         }
         if (!order.isHolding()) {
             holdingTicks = 0;
@@ -82,17 +82,17 @@ final class LiveReleases {
     }
 
     void tick() {
-        if (order.isEmpty() || !outflow.hasSentAllTaken()) {
+        if (order.isEmpty() || !qosSender.hasSentAllTaken()) {
             return;
         }
         holdingTicks = order.isHolding() ? holdingTicks + 1 : 0;
         if (holdingTicks >= SCAN_TICKS_MAX) {
-            order.stopWaitingForScans(supplies.retained::skip);
+            order.stopWaitingForScans(sources.retained::skip);
         }
         if (holdingTicks > 1) {
-            order.releaseEachSubject(supplies.log.passed());
+            order.releaseEachSubject(sources.log.passed());
         } else {
-            order.release(supplies.log.passed());
+            order.release(sources.log.passed());
         }
     }
 }

@@ -4,7 +4,7 @@ import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.session.client.Qos;
-import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Flight;
+import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Packet;
 import io.holdfast.v1.Action;
 import java.util.Comparator;
 import java.util.List;
@@ -90,9 +90,9 @@ final class MessageSources {
     }
 
     /** See {@link QosSender.Session#find}. A delivery that has begun outlives its subscription, but not the permission. */
-    CompletableFuture<Optional<OutgoingMessage>> find(Flight flight) {
+    CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked) {
         CompletableFuture<SessionReadAhead.Page<Optional<LiveMessage>>> found;
-        if (flight.origin instanceof OutgoingMessage.InLog at) {
+        if (unacked.origin instanceof OutgoingMessage.InLog at) {
             found = readAhead.read(
                     () -> resources
                             .logs()
@@ -101,13 +101,13 @@ final class MessageSources {
                     message -> message.stream().toList(),
                     (message, held) -> held.stream().findFirst());
         } else {
-            found = retained.find(((OutgoingMessage.IsRetained) flight.origin).subject());
+            found = retained.find(((OutgoingMessage.IsRetained) unacked.origin).subject());
         }
         return found.thenApplyAsync(
                 page -> {
                     page.memory().sending();
                     readAhead.polled(page.memory());
-                    return page.content().filter(this::isPermitted).map(one -> again(one, flight));
+                    return page.content().filter(this::isPermitted).map(one -> again(one, unacked));
                 },
                 client.thread());
     }
@@ -131,13 +131,13 @@ final class MessageSources {
         return resources.node().access().may(client.context().principal(), need);
     }
 
-    private OutgoingMessage again(LiveMessage message, Flight flight) {
+    private OutgoingMessage again(LiveMessage message, Packet unacked) {
         SubscriptionMatch match = SubscriptionMatch.of(table.matching(message.subject(), (one, filter) -> true));
         return new OutgoingMessage(
                 message,
-                flight.qos,
-                flight.origin instanceof OutgoingMessage.IsRetained || (match != null && match.retains(message)),
+                unacked.qos,
+                unacked.origin instanceof OutgoingMessage.IsRetained || (match != null && match.retains(message)),
                 match == null ? List.of() : match.ids(),
-                flight.origin);
+                unacked.origin);
     }
 }

@@ -9,7 +9,7 @@ import io.holdfast.protocols.mqtt.session.client.DeliveryAck;
 import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.session.client.SessionListener;
-import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Flight;
+import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Packet;
 import io.holdfast.record.WallClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ final class QosSender {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final SessionListener listener;
-    private final InFlightPackets flights;
+    private final InFlightPackets inFlight;
     private final Session session;
     private final Timer timer;
     private List<Integer> releases = new ArrayList<>();
@@ -52,7 +52,7 @@ final class QosSender {
         OutgoingMessage poll();
 
         /** The message of an earlier connection's flight. Empty if it is gone. */
-        CompletableFuture<Optional<OutgoingMessage>> find(Flight flight);
+        CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked);
 
         /** Completes when the flights as of now are stored. If it fails, the connection ends. */
         CompletableFuture<Void> save();
@@ -67,9 +67,9 @@ final class QosSender {
         void sentAll();
     }
 
-    QosSender(SessionListener listener, InFlightPackets flights, Session session, Timer timer) {
+    QosSender(SessionListener listener, InFlightPackets inFlight, Session session, Timer timer) {
         this.listener = listener;
-        this.flights = flights;
+        this.inFlight = inFlight;
         this.session = session;
         this.timer = timer;
     }
@@ -81,21 +81,21 @@ final class QosSender {
 
     void stop() {
         isRunning = false;
-        flights.releaseLeases();
+        inFlight.releaseLeases();
     }
 
     /** Whether the client has got the flights of earlier connections, and all that {@link Session#poll} has returned. */
     boolean hasSentAllTaken() {
-        return isRunning && !hasBatch && flights.nextToRepeat() == null;
+        return isRunning && !hasBatch && inFlight.nextToRepeat() == null;
     }
 
     /** Sends what the client takes now. */
     void proceed() {
-        if (!isRunning || isSending || !flights.hasRoom()) {
+        if (!isRunning || isSending || !inFlight.hasRoom()) {
             return;
         }
         isSending = true;
-        Flight earlier = flights.nextToRepeat();
+        Packet earlier = inFlight.nextToRepeat();
         if (earlier == null) {
             sendNew();
         } else {
@@ -109,7 +109,7 @@ final class QosSender {
         boolean needsSave = false;
         long bytes = 0;
         long nowMs = WallClock.millis();
-        for (int polled = 0; polled < BATCH_MESSAGES_MAX && bytes < BATCH_BYTES && flights.hasRoom(); polled++) {
+        for (int polled = 0; polled < BATCH_MESSAGES_MAX && bytes < BATCH_BYTES && inFlight.hasRoom(); polled++) {
             OutgoingMessage next = session.poll();
             if (next == null && polled == 0) {
                 isSending = false;
@@ -137,12 +137,12 @@ final class QosSender {
     private @Nullable ClientDelivery admit(OutgoingMessage next, long nowMs) {
         boolean isExpired = PublishHeaders.isExpired(next.message().record(), nowMs);
         if (!isExpired && next.qos() != Qos.AT_MOST_ONCE) {
-            return next.toDelivery(flights.add(next.qos(), next.origin()).packetId, false);
+            return next.toDelivery(inFlight.add(next.qos(), next.origin()).packetId, false);
         }
         if (next.origin() instanceof OutgoingMessage.Leased leased) {
             leased.lease().settle(HeldMessage.Verdict.ACCEPT);
         } else if (next.origin() instanceof OutgoingMessage.InLog) {
-            flights.nextPacketId(); // Mosquitto numbers a message that expires in its queue, too
+            inFlight.nextPacketId(); // Mosquitto numbers a message that expires in its queue, too
         }
         return isExpired ? null : next.toDelivery(0, false);
     }
@@ -152,11 +152,11 @@ final class QosSender {
         for (ClientDelivery delivery : batch) {
             bytes += delivery.message().record().sizeInBytes();
             session.sending(delivery.message());
-            Flight tooLarge = listener.deliver(delivery) ? null : flights.get(delivery.packetId());
+            Packet tooLarge = listener.deliver(delivery) ? null : inFlight.get(delivery.packetId());
             if (tooLarge != null && delivery.isRepeated()) {
                 finishWithoutMessage(tooLarge);
             } else if (tooLarge != null) {
-                flights.remove(tooLarge);
+                inFlight.remove(tooLarge);
             }
         }
         endBatch();
@@ -175,9 +175,9 @@ final class QosSender {
         proceed();
     }
 
-    private void repeat(Flight flight) {
+    private void repeat(Packet unacked) {
         CompletableFuture<Optional<OutgoingMessage>> found =
-                flight.isReleased ? CompletableFuture.completedFuture(Optional.empty()) : session.find(flight);
+                unacked.isReleased ? CompletableFuture.completedFuture(Optional.empty()) : session.find(unacked);
         found.whenCompleteAsync(
                 (message, failure) -> {
                     if (!isRunning) {
@@ -185,12 +185,12 @@ final class QosSender {
                     }
                     if (failure != null) {
                         timer.schedule(() -> listener.thread().execute(this::sent), RETRY_NANOS);
-                    } else if (!flights.repeats(flight)) {
+                    } else if (!inFlight.repeats(unacked)) {
                         sent();
                     } else if (message.isPresent()) {
-                        send(List.of(message.get().toDelivery(flight.packetId, true)));
+                        send(List.of(message.get().toDelivery(unacked.packetId, true)));
                     } else {
-                        finishWithoutMessage(flight);
+                        finishWithoutMessage(unacked);
                         sent();
                     }
                 },
@@ -198,47 +198,47 @@ final class QosSender {
     }
 
     /** A client may hold the id of QoS 2, whether or not it has said so. */
-    private void finishWithoutMessage(Flight flight) {
-        if (flight.isReleased) {
-            listener.release(flight.packetId);
-        } else if (flight.qos == Qos.EXACTLY_ONCE) {
-            release(flight);
+    private void finishWithoutMessage(Packet unacked) {
+        if (unacked.isReleased) {
+            listener.release(unacked.packetId);
+        } else if (unacked.qos == Qos.EXACTLY_ONCE) {
+            release(unacked);
         } else {
-            flights.remove(flight);
+            inFlight.remove(unacked);
         }
     }
 
     /** See {@link SessionDelivery#answered}. */
     boolean answered(int packetId, DeliveryAck answer) {
-        Flight flight = flights.get(packetId);
-        if (flight == null) {
+        Packet unacked = inFlight.get(packetId);
+        if (unacked == null) {
             return false;
         }
-        boolean isExact = flight.qos == Qos.EXACTLY_ONCE;
+        boolean isExact = unacked.qos == Qos.EXACTLY_ONCE;
         boolean fits = switch (answer) {
             case ACKNOWLEDGED -> !isExact;
             case RECEIVED -> isExact;
-            case REFUSED -> isExact && !flight.isReleased;
-            case COMPLETED -> flight.isReleased;
+            case REFUSED -> isExact && !unacked.isReleased;
+            case COMPLETED -> unacked.isReleased;
         };
         if (!fits) {
-            throw Refusal.invalid("answer packet id " + packetId + " as its QoS " + flight.qos.level()
+            throw Refusal.invalid("answer packet id " + packetId + " as its QoS " + unacked.qos.level()
                     + " demands: this answer is of another kind, or too early");
         }
         if (answer == DeliveryAck.RECEIVED) {
-            flights.repeats(flight);
-            release(flight);
+            inFlight.repeats(unacked);
+            release(unacked);
         } else {
-            flights.remove(flight);
+            inFlight.remove(unacked);
             proceed();
         }
         return true;
     }
 
-    private void release(Flight flight) {
-        flight.isReleased = true;
-        if (!releases.contains(flight.packetId)) {
-            releases.add(flight.packetId);
+    private void release(Packet unacked) {
+        unacked.isReleased = true;
+        if (!releases.contains(unacked.packetId)) {
+            releases.add(unacked.packetId);
         }
         sendReleases();
     }

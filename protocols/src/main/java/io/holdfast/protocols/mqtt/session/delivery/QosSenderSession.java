@@ -2,7 +2,7 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.RecordLocation;
-import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Flight;
+import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Packet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
 record QosSenderSession(
         DeliveryContext resources,
         SessionConnection client,
-        MessageSources supplies,
-        ProgressWriter saves,
+        MessageSources sources,
+        ProgressWriter progressWriter,
         Supplier<LiveReleases> releases)
         implements QosSender.Session {
     @Override
     public @Nullable OutgoingMessage poll() {
-        return supplies.poll();
+        return sources.poll();
     }
 
     @Override
-    public CompletableFuture<Optional<OutgoingMessage>> find(Flight flight) {
-        return supplies.find(flight);
+    public CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked) {
+        return sources.find(unacked);
     }
 
     @Override
     public CompletableFuture<Void> save() {
-        return saves.save();
+        return progressWriter.save();
     }
 
     @Override
@@ -41,7 +41,7 @@ record QosSenderSession(
 
     @Override
     public void sentAll() {
-        supplies.readAhead.sent();
+        sources.readAhead.sent();
         releases.get().release();
     }
 

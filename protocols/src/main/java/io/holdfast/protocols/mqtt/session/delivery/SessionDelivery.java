@@ -45,13 +45,13 @@ public final class SessionDelivery implements OpenCall {
     private final SessionConnection client;
     private final Consumer<SessionDelivery> onClosed;
     private final SubscriptionTable table = new SubscriptionTable();
-    private final InFlightPackets flights;
-    private final MessageSources supplies;
-    private final QosSender outflow;
+    private final InFlightPackets inFlight;
+    private final MessageSources sources;
+    private final QosSender qosSender;
     private final LiveSender live;
     private final LiveReleases releases;
     private final SysSender status;
-    private final ProgressWriter saves;
+    private final ProgressWriter progressWriter;
     private final boolean isPersistent;
 
     /** Subscriptions change in the order of the calls. It never fails. */
@@ -79,17 +79,17 @@ public final class SessionDelivery implements OpenCall {
         this.client = client;
         this.onClosed = onClosed;
         isPersistent = stored.isPersistent();
-        flights = new InFlightPackets(receiveMax, stored.progress());
-        supplies = new MessageSources(resources, client, table, receiveMax, this::proceed);
-        saves = new ProgressWriter(client, stored, table, this::progress);
-        outflow = new QosSender(
+        inFlight = new InFlightPackets(receiveMax, stored.progress());
+        sources = new MessageSources(resources, client, table, receiveMax, this::proceed);
+        progressWriter = new ProgressWriter(client, stored, table, this::progress);
+        qosSender = new QosSender(
                 client.listener(),
-                flights,
-                new QosSenderSession(resources, client, supplies, saves, this::releases),
+                inFlight,
+                new QosSenderSession(resources, client, sources, progressWriter, this::releases),
                 resources.logs().timer());
         status = new SysSender(client.listener(), table);
-        releases = new LiveReleases(resources, client, supplies, outflow);
-        live = new LiveSender(client, table, supplies.log::follows, supplies.retained, releases.order);
+        releases = new LiveReleases(resources, client, sources, qosSender);
+        live = new LiveSender(client, table, sources.log::follows, sources.retained, releases.order);
     }
 
     private LiveReleases releases() {
@@ -97,7 +97,7 @@ public final class SessionDelivery implements OpenCall {
     }
 
     private void proceed() {
-        outflow.proceed();
+        qosSender.proceed();
     }
 
     /** Takes up the stored subscriptions. Old metadata would make it forget its positions in new homes. */
@@ -125,7 +125,7 @@ public final class SessionDelivery implements OpenCall {
             try {
                 add(subscribed, false);
                 if (readsLogs(subscribed)) {
-                    supplies.log.subscribe(subscribed);
+                    sources.log.subscribe(subscribed);
                 }
             } catch (Refusal refusal) {
                 // The session loses the subscription. Otherwise its client could never connect again.
@@ -139,8 +139,8 @@ public final class SessionDelivery implements OpenCall {
 
     private CompletableFuture<Void> continueAt(DeliveryProgress progress) {
         hasWork = true; // before the metadata are read, so that no change is missed
-        supplies.log.follow(SessionOffsets.of(progress.getPositionsList()));
-        supplies.retained.resume(table.all(), progress);
+        sources.log.follow(SessionOffsets.of(progress.getPositionsList()));
+        sources.retained.resume(table.all(), progress);
         isResumed = true;
         table.all().forEach(subscribed -> {
             subscribed.isActive = true;
@@ -148,9 +148,9 @@ public final class SessionDelivery implements OpenCall {
         });
         members().forEach(ShareMember::update);
         if (table.pages.hasChanges()) {
-            saves.save();
+            progressWriter.save();
         }
-        return announced(supplies.log.topicIds());
+        return announced(sources.log.topicIds());
     }
 
     /** Completes when the session learns of each new message, and knows how far these topics have older ones. */
@@ -162,7 +162,7 @@ public final class SessionDelivery implements OpenCall {
     public void start() {
         if (!isClosed) {
             live.start();
-            outflow.start();
+            qosSender.start();
         }
     }
 
@@ -255,19 +255,19 @@ public final class SessionDelivery implements OpenCall {
         boolean concernsLogs = wanted.stream()
                 .anyMatch(one -> ActiveSubscription.readsLogs(one.options) || readsLogs(table.get(one.options.name())));
         if (concernsLogs) {
-            supplies.log.update(); // the older subscriptions begin earlier in a new home
+            sources.log.update(); // the older subscriptions begin earlier in a new home
         }
         Map<Long, List<Long>> starts = new HashMap<>();
         List<CompletableFuture<Entered>> entered = wanted.stream()
                 .map(one -> one.ends.thenApply(ends -> enter(one.options, ends, starts)))
                 .toList();
         if (concernsLogs) {
-            supplies.log.follow(starts);
-            Map<Long, List<Long>> positions = supplies.log.positions();
+            sources.log.follow(starts);
+            Map<Long, List<Long>> positions = sources.log.positions();
             entered.forEach(one -> one.thenAccept(its -> its.subscribed.reached(positions)));
         }
         // Both continue in later tasks, when the subscriptions are active.
-        CompletableFuture<Void> ready = CompletableFuture.allOf(saves.save(), announced(starts.keySet()));
+        CompletableFuture<Void> ready = CompletableFuture.allOf(progressWriter.save(), announced(starts.keySet()));
         return entered.stream()
                 .map(one -> one.thenCompose(its -> activate(its, ready)))
                 .toList();
@@ -300,7 +300,7 @@ public final class SessionDelivery implements OpenCall {
             subscribed.sinceMs = WallClock.millis();
             subscribed.starts = ends;
             ends.forEach(starts::putIfAbsent);
-            supplies.log.subscribe(subscribed);
+            sources.log.subscribe(subscribed);
         } else if (!ActiveSubscription.readsLogs(options) && ActiveSubscription.readsLogs(subscribed.options)) {
             subscribed.lowered = new LoweredQos(
                     subscribed.options.qos(), ends, resources.image().supports(FeatureLevel.THIRD));
@@ -322,7 +322,7 @@ public final class SessionDelivery implements OpenCall {
     }
 
     private Runnable prepareRetained(ActiveSubscription subscribed) {
-        Runnable scan = supplies.retained.add(subscribed, null);
+        Runnable scan = sources.retained.add(subscribed, null);
         return () -> {
             status.sendRetained(subscribed);
             scan.run();
@@ -342,7 +342,7 @@ public final class SessionDelivery implements OpenCall {
         live.subscribe(subscribed);
         if (subscribed.isShared()) {
             subscribed.members = subscribed.filters.stream()
-                    .map(filter -> new ShareMember(resources, client, subscribed, filter, supplies.shared, isNew))
+                    .map(filter -> new ShareMember(resources, client, subscribed, filter, sources.shared, isNew))
                     .toList();
         }
         table.add(subscribed);
@@ -382,18 +382,18 @@ public final class SessionDelivery implements OpenCall {
             if (subscribed != null) {
                 if (readsLogs(subscribed)) {
                     concernsLogs = true;
-                    supplies.log.unsubscribe(subscribed);
+                    sources.log.unsubscribe(subscribed);
                 }
                 table.remove(subscribed);
                 subscribed.close();
-                supplies.retained.remove(subscribed);
+                sources.retained.remove(subscribed);
             }
         }
         if (concernsLogs) {
-            supplies.log.follow(Map.of());
+            sources.log.follow(Map.of());
         }
         proceed();
-        return (existed.contains(true) ? saves.save() : DONE).thenApply(ok -> existed);
+        return (existed.contains(true) ? progressWriter.save() : DONE).thenApply(ok -> existed);
     }
 
     /**
@@ -403,7 +403,7 @@ public final class SessionDelivery implements OpenCall {
      * @throws Refusal INVALID_REQUEST if the answer does not fit the QoS or the step of the delivery
      */
     public boolean answered(int packetId, DeliveryAck answer) {
-        return !isClosed && outflow.answered(packetId, answer);
+        return !isClosed && qosSender.answered(packetId, answer);
     }
 
     public int subscriptions() {
@@ -411,11 +411,11 @@ public final class SessionDelivery implements OpenCall {
     }
 
     private DeliveryProgress progress() {
-        Map<Long, List<Long>> positions = supplies.log.positions();
+        Map<Long, List<Long>> positions = sources.log.positions();
         DeliveryProgress.Builder progress =
                 DeliveryProgress.newBuilder().addAllPositions(SessionOffsets.toStored(positions));
-        flights.addTo(progress);
-        supplies.retained.addTo(progress, table.pages.of(0));
+        inFlight.addTo(progress);
+        sources.retained.addTo(progress, table.pages.of(0));
         return progress.build();
     }
 
@@ -428,13 +428,13 @@ public final class SessionDelivery implements OpenCall {
     /** Any thread. */
     void tick() {
         ifWorking(() -> {
-            supplies.log.tick();
+            sources.log.tick();
             members().forEach(ShareMember::tick);
             releases.tick();
             if (live.isRunning()) {
                 status.tick();
             }
-            saves.tick();
+            progressWriter.tick();
         });
     }
 
@@ -446,7 +446,7 @@ public final class SessionDelivery implements OpenCall {
     @Override
     public void checkAgain() {
         ifWorking(() -> {
-            supplies.log.update();
+            sources.log.update();
             members().forEach(ShareMember::update);
         });
     }
@@ -457,7 +457,7 @@ public final class SessionDelivery implements OpenCall {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return CompletableFuture.supplyAsync(
-                () -> Optional.of(supplies.log)
+                () -> Optional.of(sources.log)
                         .filter(log -> log.isBehind(goals))
                         .map(log -> SlowSession.newBuilder()
                                 .setClientId(client.id())
@@ -488,8 +488,8 @@ public final class SessionDelivery implements OpenCall {
         isClosed = true;
         onClosed.accept(this);
         table.all().forEach(ActiveSubscription::close);
-        supplies.stop();
-        outflow.stop();
-        return isResumed ? saves.save().exceptionally(failure -> null) : DONE;
+        sources.stop();
+        qosSender.stop();
+        return isResumed ? progressWriter.save().exceptionally(failure -> null) : DONE;
     }
 }

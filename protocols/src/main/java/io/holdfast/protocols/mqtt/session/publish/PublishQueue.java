@@ -26,7 +26,7 @@ final class PublishQueue {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final FutureSequencer steps;
-    private final SubjectOrder turns;
+    private final SubjectOrder subjectOrder;
     private final boolean repeatsRefused;
     /** Of the messages that wait; 0 only if there are none. */
     private long bytes;
@@ -37,17 +37,17 @@ final class PublishQueue {
     private volatile @Nullable Refusal interruption;
 
     /** @param repeatsRefused whether the client sends a message again even after a final refusal */
-    PublishQueue(Executor thread, SubjectOrder turns, boolean repeatsRefused) {
+    PublishQueue(Executor thread, SubjectOrder subjectOrder, boolean repeatsRefused) {
         steps = new FutureSequencer(thread);
-        this.turns = turns;
+        this.subjectOrder = subjectOrder;
         this.repeatsRefused = repeatsRefused;
     }
 
     /** Returns true if a message of QoS 0 need not wait. The caller must then publish it at once. */
     boolean tryPass(Subject subject) {
-        boolean isFree = bytes == 0 && turns.isFree(subject) && interruption == null;
+        boolean isFree = bytes == 0 && subjectOrder.isFree(subject) && interruption == null;
         if (isFree) {
-            turns.sentLive(subject);
+            subjectOrder.sentLive(subject);
         }
         return isFree;
     }
@@ -63,7 +63,7 @@ final class PublishQueue {
             CompletableFuture<?> ready,
             Supplier<CompletableFuture<Void>> step) {
         Supplier<CompletableFuture<?>> inTurn = Suppliers.memoize(
-                () -> interruption == null ? CompletableFuture.allOf(ready, turns.await(subject, qos)) : ready);
+                () -> interruption == null ? CompletableFuture.allOf(ready, subjectOrder.await(subject, qos)) : ready);
         return enqueue(messageBytes, inTurn, () -> {
             CompletableFuture<Void> result = take(inTurn.get(), step).whenComplete((ok, failure) -> {
                 if (failure != null) {
@@ -71,9 +71,9 @@ final class PublishQueue {
                 }
             });
             if (qos == Qos.AT_MOST_ONCE) {
-                turns.sentLive(subject);
+                subjectOrder.sentLive(subject);
             } else {
-                turns.storing(subject, qos, result.exceptionally(failure -> null));
+                subjectOrder.storing(subject, qos, result.exceptionally(failure -> null));
             }
             return result;
         });

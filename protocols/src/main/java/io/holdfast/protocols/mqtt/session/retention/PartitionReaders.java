@@ -65,7 +65,7 @@ final class PartitionReaders {
     /** No reader needs a record before this offset. */
     long lowestOffset() {
         LongAccumulator lowest = new LongAccumulator(Math::min, Long.MAX_VALUE);
-        sessions.flights(partition).stream().findFirst().ifPresent(lowest::accumulate);
+        sessions.inFlight(partition).stream().findFirst().ifPresent(lowest::accumulate);
         shares.forEach((filter, share) -> lowest.accumulate(share.nextOffset));
         storedSubjects()
                 .forEach(stored -> sessions.byFilter.forEachOverlap(
@@ -83,7 +83,7 @@ final class PartitionReaders {
     }
 
     boolean isInFlight(long offset) {
-        return sessions.flights(partition).contains(offset);
+        return sessions.inFlight(partition).contains(offset);
     }
 
     /** The filters of the readers that have yet to read this record. */

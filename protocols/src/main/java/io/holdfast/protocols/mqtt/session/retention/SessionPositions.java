@@ -27,7 +27,7 @@ final class SessionPositions {
     final FilterMap<Slowest> byFilter = new FilterMap<>();
 
     /** The records that stored sessions have not acknowledged. */
-    private final Map<GroupId, NavigableSet<Long>> flights = new HashMap<>();
+    private final Map<GroupId, NavigableSet<Long>> inFlight = new HashMap<>();
 
     /**
      * @param clientId of a session that is behind the others in a partition
@@ -65,7 +65,7 @@ final class SessionPositions {
         }
         for (StoredFlight unacked : progress.getFlightsList()) {
             if (!unacked.getReleased() && topicIds.contains(unacked.getTopicId())) {
-                flights(GroupId.ofPartition(unacked.getTopicId(), unacked.getPartition()))
+                inFlight(GroupId.ofPartition(unacked.getTopicId(), unacked.getPartition()))
                         .add(unacked.getOffset());
             }
         }
@@ -85,7 +85,7 @@ final class SessionPositions {
         }
     }
 
-    NavigableSet<Long> flights(GroupId partition) {
-        return flights.computeIfAbsent(partition, first -> new TreeSet<>());
+    NavigableSet<Long> inFlight(GroupId partition) {
+        return inFlight.computeIfAbsent(partition, first -> new TreeSet<>());
     }
 }

@@ -10,7 +10,7 @@ import io.holdfast.protocols.mqtt.session.client.DeliveryAck;
 import io.holdfast.protocols.mqtt.session.client.Publication;
 import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
 import io.holdfast.protocols.mqtt.session.client.Qos;
-import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Flight;
+import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Packet;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
@@ -40,14 +40,14 @@ class QosSenderTest {
     private final class Connection implements QosSender.Session {
         final FakeConnection client = new FakeConnection();
         final Deque<Runnable> saves = new ArrayDeque<>();
-        final InFlightPackets flights;
-        final QosSender outflow;
+        final InFlightPackets inFlight;
+        final QosSender qosSender;
         int offset = storedOffset;
 
         Connection(int receiveMax) {
-            flights = new InFlightPackets(receiveMax, stored);
-            outflow = new QosSender(client, flights, this, (task, nanos) -> task.run());
-            outflow.start();
+            inFlight = new InFlightPackets(receiveMax, stored);
+            qosSender = new QosSender(client, inFlight, this, (task, nanos) -> task.run());
+            qosSender.start();
         }
 
         @Override
@@ -62,14 +62,14 @@ class QosSenderTest {
         }
 
         @Override
-        public CompletableFuture<Optional<OutgoingMessage>> find(Flight flight) {
-            return CompletableFuture.completedFuture(at(((OutgoingMessage.InLog) flight.origin).offset()));
+        public CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked) {
+            return CompletableFuture.completedFuture(at(((OutgoingMessage.InLog) unacked.origin).offset()));
         }
 
         @Override
         public CompletableFuture<Void> save() {
             DeliveryProgress.Builder progress = DeliveryProgress.newBuilder();
-            flights.addTo(progress);
+            inFlight.addTo(progress);
             int reached = offset;
             CompletableFuture<Void> saved = new CompletableFuture<>();
             saves.add(() -> {
@@ -98,7 +98,7 @@ class QosSenderTest {
         }
 
         void close() {
-            outflow.stop();
+            qosSender.stop();
             save();
             saves.forEach(Runnable::run);
         }
@@ -117,9 +117,9 @@ class QosSenderTest {
         Connection connection = new Connection(2);
 
         assertThat(connection.client.take()).containsExactly("a 1 #1", "b 1 #2");
-        assertThat(connection.outflow.answered(9, DeliveryAck.ACKNOWLEDGED)).isFalse();
+        assertThat(connection.qosSender.answered(9, DeliveryAck.ACKNOWLEDGED)).isFalse();
         assertThat(connection.client.take()).isEmpty();
-        connection.outflow.answered(2, DeliveryAck.ACKNOWLEDGED);
+        connection.qosSender.answered(2, DeliveryAck.ACKNOWLEDGED);
         assertThat(connection.client.take()).containsExactly("c 1 #3");
     }
 
@@ -129,7 +129,7 @@ class QosSenderTest {
         connection.client.room = new CompletableFuture<>();
         append(Qos.AT_LEAST_ONCE, "x".repeat(100_000), "b");
 
-        connection.outflow.proceed();
+        connection.qosSender.proceed();
 
         assertThat(connection.client.take()).hasSize(1);
         connection.client.room.complete(null);
@@ -143,13 +143,13 @@ class QosSenderTest {
 
         assertThat(connection.client.take()).isEmpty();
         assertThat(connection.finishSave()).containsExactly("a 2 #1");
-        connection.outflow.answered(1, DeliveryAck.RECEIVED);
+        connection.qosSender.answered(1, DeliveryAck.RECEIVED);
         assertThat(connection.client.take()).isEmpty();
         assertThat(connection.finishSave()).containsExactly("release #1");
         assertThat(connection.saves)
                 .as("the place is taken until the last step")
                 .isEmpty();
-        connection.outflow.answered(1, DeliveryAck.COMPLETED);
+        connection.qosSender.answered(1, DeliveryAck.COMPLETED);
         assertThat(connection.finishSave()).containsExactly("b 2 #2");
     }
 
@@ -157,16 +157,16 @@ class QosSenderTest {
     void shouldRepeatWithTheSameIdsWithinTheNewLimit() {
         append(Qos.AT_LEAST_ONCE, "a", "b", "c");
         Connection first = new Connection(3);
-        first.outflow.answered(2, DeliveryAck.ACKNOWLEDGED);
+        first.qosSender.answered(2, DeliveryAck.ACKNOWLEDGED);
         first.close();
         append(Qos.AT_LEAST_ONCE, "d");
 
         Connection second = new Connection(1);
 
         assertThat(second.client.take()).containsExactly("a 1 #1 again");
-        second.outflow.answered(1, DeliveryAck.ACKNOWLEDGED);
+        second.qosSender.answered(1, DeliveryAck.ACKNOWLEDGED);
         assertThat(second.client.take()).containsExactly("c 1 #3 again");
-        second.outflow.answered(3, DeliveryAck.ACKNOWLEDGED);
+        second.qosSender.answered(3, DeliveryAck.ACKNOWLEDGED);
         assertThat(second.client.take()).containsExactly("d 1 #4");
     }
 
@@ -180,7 +180,7 @@ class QosSenderTest {
         Connection second = new Connection(2);
 
         assertThat(second.finishSave()).containsExactly("release #2");
-        assertThat(second.flights.get(1)).isNull();
+        assertThat(second.inFlight.get(1)).isNull();
     }
 
     @Test
@@ -204,7 +204,7 @@ class QosSenderTest {
                 new Publication(new LiveMessage(Subject.parse("s"), null, old), Qos.AT_LEAST_ONCE, false), "p"));
         append(Qos.AT_LEAST_ONCE, "large", "c");
 
-        connection.outflow.proceed();
+        connection.qosSender.proceed();
 
         assertThat(connection.client.take()).containsExactly("c 1 #3");
     }
@@ -217,24 +217,24 @@ class QosSenderTest {
         connection.finishSave();
 
         for (DeliveryAck answer : List.of(DeliveryAck.RECEIVED, DeliveryAck.REFUSED, DeliveryAck.COMPLETED)) {
-            assertThatThrownBy(() -> connection.outflow.answered(1, answer)).isInstanceOf(Refusal.class);
+            assertThatThrownBy(() -> connection.qosSender.answered(1, answer)).isInstanceOf(Refusal.class);
         }
         for (DeliveryAck answer : List.of(DeliveryAck.ACKNOWLEDGED, DeliveryAck.COMPLETED)) {
-            assertThatThrownBy(() -> connection.outflow.answered(2, answer)).isInstanceOf(Refusal.class);
+            assertThatThrownBy(() -> connection.qosSender.answered(2, answer)).isInstanceOf(Refusal.class);
         }
-        assertThat(connection.outflow.answered(2, DeliveryAck.REFUSED)).isTrue();
+        assertThat(connection.qosSender.answered(2, DeliveryAck.REFUSED)).isTrue();
         assertThat(connection.client.take()).isEmpty();
-        assertThat(connection.flights.get(2)).isNull();
+        assertThat(connection.inFlight.get(2)).isNull();
     }
 
     @Test
     void shouldSkipIdsInUseWhenTheyBeginAgain() {
-        InFlightPackets flights = new InFlightPackets(5, DeliveryProgress.getDefaultInstance());
-        flights.add(Qos.AT_LEAST_ONCE, new OutgoingMessage.InLog(1, 0, 0));
+        InFlightPackets inFlight = new InFlightPackets(5, DeliveryProgress.getDefaultInstance());
+        inFlight.add(Qos.AT_LEAST_ONCE, new OutgoingMessage.InLog(1, 0, 0));
 
-        IntStream.rangeClosed(2, 65_535).forEach(id -> flights.nextPacketId());
+        IntStream.rangeClosed(2, 65_535).forEach(id -> inFlight.nextPacketId());
 
-        assertThat(flights.nextPacketId()).isEqualTo(2);
+        assertThat(inFlight.nextPacketId()).isEqualTo(2);
     }
 
     @Test
@@ -277,11 +277,11 @@ class QosSenderTest {
         int id = Integer.parseInt(packet.replaceAll(".*#(\\d+).*", "$1"));
         if (packet.startsWith("release")) {
             heldIds.remove(id);
-            return () -> connection.outflow.answered(id, DeliveryAck.COMPLETED);
+            return () -> connection.qosSender.answered(id, DeliveryAck.COMPLETED);
         }
         if (heldIds.add(id)) {
             got.add(packet.substring(0, packet.indexOf(' ')));
         }
-        return () -> connection.outflow.answered(id, DeliveryAck.RECEIVED);
+        return () -> connection.qosSender.answered(id, DeliveryAck.RECEIVED);
     }
 }

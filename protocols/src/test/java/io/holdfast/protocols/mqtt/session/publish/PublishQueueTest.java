@@ -20,8 +20,8 @@ class PublishQueueTest {
 
     private final CompletableFuture<Void> will = new CompletableFuture<>();
     private final CompletableFuture<Void> delivered = new CompletableFuture<>();
-    private final SubjectOrder turns = new SubjectOrder(Map.of(OF_WILL, () -> will), () -> delivered);
-    private PublishQueue queue = new PublishQueue(Runnable::run, turns, false);
+    private final SubjectOrder subjectOrder = new SubjectOrder(Map.of(OF_WILL, () -> will), () -> delivered);
+    private PublishQueue queue = new PublishQueue(Runnable::run, subjectOrder, false);
     private final List<String> taken = new ArrayList<>();
 
     @Test
@@ -75,7 +75,7 @@ class PublishQueueTest {
 
     @Test
     void shouldStopAfterAnyRefusalOfWhichTheClientCannotLearn() {
-        queue = new PublishQueue(Runnable::run, turns, true);
+        queue = new PublishQueue(Runnable::run, subjectOrder, true);
 
         addRepeatable("1", CompletableFuture.failedFuture(Refusal.of(ErrorReason.ERROR_REASON_TOPIC_FULL, "full")));
 
