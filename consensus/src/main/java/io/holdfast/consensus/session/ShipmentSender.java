@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one shipment until it is certain whether its partition has stored it, for as long as the replica leads in one term. Nothing here is
- * stored. One step follows the other, so they need no lock.
+ * Sends one batch of the MQTT outbox until it is certain whether its partition has stored it, for as long as the replica leads in one term.
+ * Nothing here is stored. One step follows the other, so they need no lock.
  */
 final class ShipmentSender {
     private static final Logger LOG = LoggerFactory.getLogger(ShipmentSender.class);

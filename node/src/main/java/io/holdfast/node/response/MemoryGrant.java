@@ -5,7 +5,7 @@ import io.holdfast.consensus.queue.AcquireTerms;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The memory for one read. As the allowance of a further call, it never waits: who has reserved it does that. */
+/** The memory for one read. As the allowance of a further call, it never waits: the caller that reserved it has already waited. */
 public interface MemoryGrant extends ReadAllowance {
     /** For a caller that limits its memory itself. */
     MemoryGrant UNLIMITED = upTo(Long.MAX_VALUE);

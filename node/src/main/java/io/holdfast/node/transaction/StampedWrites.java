@@ -10,8 +10,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Holds the writes of a writer until their stamp is known, and then begins them in order: a batch that overtook an earlier one would be
- * refused for its sequence. Writes that overlap share one stamp. Nothing is kept of a writer without writes in flight. Any thread.
+ * Holds a producer's writes until the stamp of their transaction is known, and then begins them in order: a batch that overtook an earlier
+ * one would be refused for its sequence. Writes that overlap share one stamp. Nothing is kept of a writer without writes in flight. Any
+ * thread.
  *
  * @param <W> identifies a writer
  */

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of consumer groups, for protocols whose clients find the coordinator of a group themselves. Changes are not forwarded: they fail
+ * The members of consumer groups, for Kafka's clients, which find the coordinator of a group themselves. Changes are not forwarded: they fail
  * with NOT_LEADER on another node. Any thread.
  */
 public final class GatewayGroups {

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed offsets of consumer groups. Only the coordinator of a group changes them, so that a change cannot take effect after a later
- * one. A change completes when a majority has it. Any thread.
+ * The committed offsets of Kafka's consumer groups. Only the coordinator of a group changes them, so that a change cannot take effect after a
+ * later one. A change completes when a majority has it. Any thread.
  */
 public final class GatewayOffsets {
     private final ClusterState state;

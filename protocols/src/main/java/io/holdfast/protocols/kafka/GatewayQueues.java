@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Queue groups, for protocols whose consumers have a membership of their own, and name topics by id. Any thread. */
+/** Queue groups for Kafka's share consumers, which have a membership of their own, and name topics by id. Any thread. */
 public final class GatewayQueues {
     private static final int TOPICS_MAX = 1_000;
     private static final int NAME_CHARACTERS_MAX = 100;

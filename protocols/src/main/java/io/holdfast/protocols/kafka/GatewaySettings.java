@@ -10,7 +10,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.TopicConfig;
 
-/** The defaults and limits of topics, and requests about settings for which the API has no call. Any thread. */
+/** The defaults and limits of topics, and Kafka's requests about settings for which the API has no call. Any thread. */
 public final class GatewaySettings {
     /** The longest duration in the configuration of a topic. */
     public static final long DURATION_MS_MAX = TopicSettings.SECONDS_MAX * 1000;

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Shows users, and changes their passwords, for administrators. A change completes when all available nodes know it. Any thread. */
+/** Shows users, and changes their passwords, for Kafka's admin clients. A change completes when all available nodes know it. Any thread. */
 public final class GatewayUsers {
     /** Begins the name of a role where it is the grantee of a permission. */
     public static final String ROLE = Users.ROLE;

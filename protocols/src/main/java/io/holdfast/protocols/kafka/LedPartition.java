@@ -7,7 +7,7 @@ import io.holdfast.node.log.Isolation;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
 
-/** A partition that this node leads, for one request of a caller who may read it. Any thread. */
+/** A partition that this node leads, for one Kafka request of a caller who may read it. Any thread. */
 public final class LedPartition {
     private final RequestContext context;
     private final TopicView topic;

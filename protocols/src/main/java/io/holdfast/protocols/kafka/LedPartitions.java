@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions that this node leads, for protocols whose clients find the leader themselves. Other replicas could be behind, and such clients
- * take that for lost records. Any thread.
+ * The partitions that this node leads, for Kafka's clients, which find the leader themselves. Other replicas could be behind, and such
+ * clients take that for lost records. Any thread.
  */
 public final class LedPartitions {
     private final ClusterState state;

@@ -3,7 +3,7 @@ package io.holdfast.protocols.kafka;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
 
-/** The heap for the members of consumer groups that only a gateway knows. It is part of the node's state. Any thread. */
+/** The heap for the members of consumer groups that only the Kafka gateway knows. It is part of the node's state. Any thread. */
 public final class MemberMemory {
     private final StateMemory state;
 

@@ -8,8 +8,8 @@ import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 
 /**
- * Answers requests to JetStream's API with its error "not enabled". "No responders" would not do: jnats reports it as a timeout, and one
- * subscriber of {@code >} makes every client wait in vain.
+ * Answers requests to the API of NATS JetStream with its error "not enabled". "No responders" would not do: jnats reports it as a timeout,
+ * and one subscriber of {@code >} makes every client wait in vain.
  */
 final class JetStreamStub {
     private static final String API = "$JS.API.";

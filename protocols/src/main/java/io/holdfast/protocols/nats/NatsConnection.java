@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the commands of one client. On the event loop, unless a method says otherwise. */
+/** Answers the commands of one NATS client. On the event loop, unless a method says otherwise. */
 final class NatsConnection implements CommandConnection.Protocol, NatsParser.Commands {
     static final Duration PING_INTERVAL = Duration.ofMinutes(2);
 

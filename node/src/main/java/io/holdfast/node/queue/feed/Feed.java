@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All consumers of one queue group on this node, as one member of the group. It takes records for them in batches, and keeps the leases
- * until they are settled. Its state is in memory, and belongs to its tasks. Any thread; no method blocks.
+ * All AMQP, STOMP and MQTT consumers of one queue group on this node, as one member of the group. It takes records for them in batches, and
+ * keeps the leases until they are settled. Its state is in memory, and belongs to its tasks. Any thread; no method blocks.
  */
 public final class Feed {
     /** As the id of the single active consumer: it is on another node. */
@@ -205,7 +205,7 @@ public final class Feed {
     }
 
     /**
-     * The credit of a message that returns is freed only when its line knows of the return, so that no later message overtakes it. Other
+     * The credit of a message that returns is freed only when its leader client knows of the return, so that no later message overtakes it. Other
      * credit is freed here, which wakes the feeds that share it in the order in which they have waited.
      */
     void settle(Settling settling) {
@@ -276,7 +276,7 @@ public final class Feed {
         }
     }
 
-    /** The line has begun a take, so the next one is the first to ask for credit. */
+    /** The leader client has begun a take, so the next one is the first to ask for credit. */
     void took(int partition) {
         firstClient = partition + 1;
     }

@@ -39,8 +39,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the feeds of one group at the leader of one partition. It outlasts hibernation, and is not stored: in each term it first asks all
- * nodes for their feeds, and each feed for the leases that it knows of. Any thread.
+ * Coordinates the feeds of one queue group at the leader of one partition. It outlasts hibernation, and is not stored: in each term it first
+ * asks all nodes for their feeds, and each feed for the leases that it knows of. Any thread.
  */
 final class FeedCoordinator {
     /** Shorter than the silence after which the member of an exclusive group loses its turn. */
@@ -84,7 +84,7 @@ final class FeedCoordinator {
     private boolean hadConsumers;
     private long usedNanos;
 
-    /** The seat that has the turn of an exclusive group at the coordinator. */
+    /** The feed that has the turn of an exclusive group at the queue coordinator. */
     private @Nullable FeedState active;
 
     FeedCoordinator(long groupId, PartitionReplica replica, Context node, FeedExecutor serial) {

@@ -37,7 +37,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The desks of the partitions that this node leads. Any thread; a call at another partition fails with NOT_LEADER. */
+/** The feed coordinators of the partitions that this node leads. Any thread; a call at another partition fails with NOT_LEADER. */
 final class FeedCoordinators {
     private static final Logger LOG = LoggerFactory.getLogger(FeedCoordinators.class);
     private static final Duration ROLL_CALL_TIMEOUT = Duration.ofSeconds(2);
@@ -167,7 +167,7 @@ final class FeedCoordinators {
     void tick() {
         coordinators.forEach((place, coordinator) -> {
             GroupId partition = coordinator.replica().group().group();
-            // A partition that hibernates or wakes up has no ready leader for a moment, and keeps its desks.
+            // A partition that hibernates or wakes up has no ready leader for a moment, and keeps its coordinators.
             if (state.image().groups().get(place.groupId) != null
                     && state.replica(partition) == coordinator.replica()
                     && state.leader(partition) == state.nodeId()) {

@@ -17,9 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Decides which feeds have gone with their node, and releases their leases in the partitions that this node leads. A process that has
- * ended is gone at once. A node that only does not answer may be paused, so it keeps its leases for a while. So does a feed
- * that no longer calls. Any thread.
+ * Detects the feeds of failed nodes, and releases their leases in the partitions that this node leads. A process that has ended is gone at
+ * once. A node that only does not answer may be paused, so it keeps its leases for a while. So does a feed that no longer calls. Any thread.
  */
 final class FeedFailureDetector {
     static final Duration SILENCE_MAX = Duration.ofSeconds(30);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which feed gets the next records of a group in one partition: that with the highest priority, and among equals the one that has
- * waited longest. Only that feed waits at the coordinator, so the entry that appends records can also lease them. Only the tasks of its
+ * waited longest. Only that feed waits at the queue coordinator, so the entry that appends records can also lease them. Only the tasks of its
  * {@link FeedCoordinator} use it.
  */
 final class FeedScheduler {

@@ -18,7 +18,7 @@ final class FeedState {
     /** Completes when all calls so far that can lease or release records for the feed have ended. It never fails. */
     CompletableFuture<?> busy = CompletableFuture.completedFuture(null);
 
-    /** The seat with the lowest value has waited longest for records. */
+    /** The feed with the lowest value has waited longest for records. */
     long servedTurn;
 
     /** Ticks since the last call. Unlike time, they do not pass while this node is paused. */

@@ -19,7 +19,7 @@ final class FeedStates {
     private @Nullable FeedState active;
     private long activeId;
 
-    /** The seat of a feed that has given a sign of life. */
+    /** The state of a feed that has given a sign of life. */
     FeedState of(String member) {
         FeedState feedState = feedStates.computeIfAbsent(member, FeedState::new);
         feedState.silentTicks = 0;
@@ -57,7 +57,7 @@ final class FeedStates {
         activeId = feedState.attendance.getCandidate().getId();
     }
 
-    /** The seat of the single active consumer; null without consumers. Another one is chosen only when that consumer has left. */
+    /** The feed of the single active consumer; null without consumers. Another one is chosen only when that consumer has left. */
     @Nullable
     FeedState active() {
         if (active == null || active.attendance.getCandidate().getId() != activeId) {

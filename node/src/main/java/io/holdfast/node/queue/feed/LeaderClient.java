@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderClient {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A line that takes nothing calls this often, so that it notices a new leader. */
+    /** A client that takes nothing calls this often, so that it notices a new leader. */
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Feed feed;

@@ -44,7 +44,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Takes messages from queues that are queue groups. Any thread; no method blocks. */
+/** Consumes from logged queues, which are queue groups, for AMQP, STOMP and MQTT. Any thread; no method blocks. */
 public final class LoggedQueues implements QueueReader, AutoCloseable {
     private static final long SWEEP_MS = 100;
     private static final long TICK_MS = 1_000;

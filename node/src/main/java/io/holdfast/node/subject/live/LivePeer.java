@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another node: its link, and its interests. It applies what arrives, one batch at a time. Any thread. Publishers and subscribers never
- * take its lock.
+ * The link to another node for live messages, and that node's interests. It applies what arrives, one batch at a time. Any thread. Publishers
+ * and subscribers never take its lock.
  *
  * <p>Without a link, the interests remain for a minute, but only to count lost messages. A new link begins with all interests. Until they
  * are complete, the node gets every message, and serves the live groups that it was last known to have.

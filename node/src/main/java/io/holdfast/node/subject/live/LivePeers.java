@@ -15,7 +15,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** The other nodes, and who waits for them to confirm this node's interests. Any thread. A peer's lock comes before this object's. */
+/**
+ * The other nodes of a {@link LiveBus}, and the subscriptions that wait for their confirmation. Any thread. A peer's lock comes before this
+ * object's.
+ */
 final class LivePeers {
     private final InterestAnnouncements announcements;
     private final LiveSettings settings;

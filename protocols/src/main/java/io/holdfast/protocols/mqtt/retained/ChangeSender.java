@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Sends the changes of all clients of this node to the retained messages, in their order. One batch is in flight while the next one fills.
+ * Sends the changes of all clients of this node to MQTT's retained messages, in their order. One batch is in flight while the next one fills.
  * In memory only; any thread.
  */
 final class ChangeSender {

@@ -33,7 +33,7 @@ import io.holdfast.v1.RetainedServiceGrpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The operations of RetainedService, with their permissions. Any thread. */
+/** The operations of RetainedService on retained MQTT messages, with their permissions. Any thread. */
 final class RetainedOperations {
     private static final int PAGE_SIZE_DEFAULT = 100;
     private static final int MESSAGES_MAX = 1_000;

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The messages that nodes have retained and not delivered yet. A subscriber that got one from the table would then get the older ones that are
- * still on their way. In memory only. Any thread; no method blocks.
+ * The MQTT messages that nodes have retained and not delivered yet. A subscriber that got one from the table would then get the older ones
+ * that are still on their way. In memory only. Any thread; no method blocks.
  */
 final class UndeliveredMessages {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);

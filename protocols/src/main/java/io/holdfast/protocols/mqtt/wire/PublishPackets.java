@@ -22,7 +22,10 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes deliveries. One thread gives a message to all its subscribers, so each thread keeps its last packet. Any thread. */
+/**
+ * Encodes deliveries as MQTT's PUBLISH packets. One thread gives a message to all its subscribers, so each thread keeps its last packet. Any
+ * thread.
+ */
 final class PublishPackets {
     private static final int KEPT_BYTES_MAX = 64 << 10;
     private static final byte[] EMPTY = {};

@@ -36,7 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The properties that a client has sent in one place. The decoder accepts each property anywhere, so this class checks the place. */
+/** The MQTT 5 properties of one packet or will. The decoder accepts each property anywhere, so this class checks the place. */
 final class SentProperties {
     static final int USER_PROPERTIES_MAX = 1_024;
 

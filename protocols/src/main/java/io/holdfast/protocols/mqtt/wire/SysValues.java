@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** What this node says about itself below {@code $SYS}, with Mosquitto's names and formats. Any thread. */
+/** The status of this node in MQTT's topics below {@code $SYS}, with Mosquitto's names and formats. Any thread. */
 final class SysValues {
     private final long startNanos = System.nanoTime();
     private final Supplier<String> version;

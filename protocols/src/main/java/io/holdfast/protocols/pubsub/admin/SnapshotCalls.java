@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Creates, shows, changes and deletes the snapshots of projects. Any thread. */
+/** Creates, shows, changes and deletes the snapshots of Pub/Sub. Any thread. */
 public final class SnapshotCalls {
     private static final Set<String> MUTABLE = Set.of("expire_time", "labels");
 

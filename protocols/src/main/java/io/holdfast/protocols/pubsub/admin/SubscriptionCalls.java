@@ -42,7 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Creates, shows, changes, detaches and deletes subscriptions. Any thread. */
+/** Creates, shows, changes, detaches and deletes Pub/Sub subscriptions. Any thread. */
 public final class SubscriptionCalls {
     private final GatewayOperations operations;
     private final GatewayProjects projects;

@@ -27,7 +27,7 @@ import io.holdfast.v1.TopicServiceGrpc;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Creates, shows, changes and deletes the topics of projects. Any thread. */
+/** Creates, shows, changes and deletes the topics of Pub/Sub. Any thread. */
 public final class TopicCalls {
     private final GatewayOperations operations;
     private final GatewayProjects projects;

@@ -27,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One StreamingPull call, as a Receive call with a window. It handles the client's requests one at a time. Any thread. The Receive call holds
- * its lock while it sends, so this class never calls it under its own.
+ * One StreamingPull call of Pub/Sub, as a Receive call with a window. It handles the client's requests one at a time. Any thread. The Receive
+ * call holds its lock while it sends, so this class never calls it under its own.
  */
 final class StreamingPull implements RequestStream<StreamingPullRequest> {
     private static final int CLIENT_ID_CHARACTERS_MAX = 64;

@@ -14,8 +14,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topics and subscriptions that requests name. A result is complete at once if this node knows the resource, so a lookup for each
- * request is cheap. The node refreshes its metadata before it reports NOT_FOUND. Every failure is one of the future. Any thread.
+ * Finds the topics and subscriptions that Pub/Sub requests name. A result is complete at once if this node knows the resource, so a lookup
+ * for each request is cheap. The node refreshes its metadata before it reports NOT_FOUND. Every failure is one of the future. Any thread.
  */
 public final class ResourceLookup {
     private final GatewayProjects projects;

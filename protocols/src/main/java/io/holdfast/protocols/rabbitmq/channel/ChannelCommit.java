@@ -15,8 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * One commit of a channel. Logged queues take part in a transaction. What is only in memory follows the decision. Below
- * feature level 3, a transaction cannot schedule records, so delayed copies are stored just before its decision. One step follows the other.
+ * Commits one transaction of an AMQP or STOMP channel. Logged queues take part in a transaction. Destinations in memory get their copies
+ * after the decision. Below feature level 3, a transaction cannot schedule records, so delayed copies are stored just before its decision.
+ * One step follows the other.
  */
 final class ChannelCommit {
     /** About the heap that the objects of a copy take. */
@@ -58,7 +59,7 @@ final class ChannelCommit {
         outcomes.add(PublishOutcome.GONE);
     }
 
-    /** Returns the fate of each message. The caller settles the accepted messages afterwards. */
+    /** Returns the outcome of each message. The caller settles the accepted messages afterwards. */
     CompletableFuture<List<PublishOutcome>> run() {
         // A single record is stored or not, without a transaction.
         boolean needsTransaction = records > 1 || ChannelConsumers.hasLogged(accepted);

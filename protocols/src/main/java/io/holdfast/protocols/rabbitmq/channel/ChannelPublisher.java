@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The publishing half of a channel. Its messages and commits take effect in the order of the calls. One thread at a time calls. */
+/**
+ * Publishes the messages of one AMQP or STOMP channel. Its messages and commits take effect in the order of the calls. One thread at a time
+ * calls.
+ */
 final class ChannelPublisher {
     private final BrokerContext parts;
     private final FutureSequencer sequencer;

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Routes a message, and makes the copies for its queues. It checks no permissions. Any thread. */
+/** Routes an AMQP or STOMP message, and makes the copies for its queues. It checks no permissions. Any thread. */
 final class CopyRouter {
     private static final String DELAY = "x-delay";
     private static final Duration DELAY_MAX = Duration.ofDays(366);

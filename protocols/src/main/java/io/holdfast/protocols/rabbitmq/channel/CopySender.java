@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the copies of one publisher's messages to their destinations. Each destination gets them in the order of the calls. Any thread. */
+/**
+ * Sends the copies of one AMQP or STOMP publisher's messages to their destinations. Each destination gets them in the order of the calls. Any
+ * thread.
+ */
 final class CopySender {
     /** How long the copies of a message wait for memory of the node, while none of them gets any. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -42,14 +45,14 @@ final class CopySender {
         this.timer = timer;
     }
 
-    /** Sends the copies of a message after the messages that wait in the line. Completes when each copy has its fate. */
+    /** Sends the copies of a message after the messages that wait in the sequencer. Completes when each copy has its outcome. */
     CompletableFuture<PublishOutcome> send(FutureSequencer sequencer, List<MessageCopy> copies) {
         CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
         sequencer.add(() -> send(() -> CompletableFuture.completedFuture(copies), outcome));
         return outcome;
     }
 
-    /** Null unless messages wait in the line, or their destinations are behind. */
+    /** Null unless messages wait in the sequencer, or their destinations are behind. */
     @Nullable
     CompletableFuture<Void> pause(FutureSequencer sequencer) {
         CompletableFuture<Void> behind = sequencer.whenEmpty();

@@ -30,9 +30,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the dead letters of all queues of this node. Each queue has a line of its own and at most half of the memory, so that its letters
- * hold up no others. It never works on the caller's thread, which may hold the lock of a queue. On a secured cluster, a letter reaches
- * a subject only if the owner of its queue may publish to it.
+ * Publishes the dead letters of all AMQP and STOMP queues of this node. Each queue publishes in its own order and has at most half of the
+ * memory, so that its letters hold up no others. It never works on the caller's thread, which may hold the lock of a queue. On a secured
+ * cluster, a letter reaches a subject only if the owner of its queue may publish to it.
  */
 public final class DeadLetterPublisher implements DeadLetterRoute {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);

@@ -32,7 +32,7 @@ sealed interface MessageCopy {
      *
      * @param subject null for a queue
      * @param scheduled the same record with its due time; null if it has none
-     * @param whenFull gives its fate if the queue rejects it by its {@code x-overflow}; null if it cannot do so
+     * @param whenFull gives its outcome if the queue rejects it by its {@code x-overflow}; null if it cannot do so
      */
     record Logged(
             TopicRow topic,

@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs transactions under transactional ids of this node. Channels come and go too often to have ids of their own, so each transaction
- * borrows one. Any thread.
+ * Runs AMQP and STOMP transactions under transactional ids of this node. Channels come and go too often to have ids of their own, so each
+ * transaction borrows one. Any thread.
  */
 final class NodeTransactions {
     private static final int IDS_MAX = 256;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One step of a {@link PartitionRelay}: reads some records, and sends their copies to the bound queues. */
+/** One step of a {@link PartitionRelay}: reads some records, and sends their copies to the bound AMQP queues. */
 final class RelayPass {
     private static final Logger LOG = LoggerFactory.getLogger(RelayPass.class);
 

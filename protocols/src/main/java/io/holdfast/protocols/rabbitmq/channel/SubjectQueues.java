@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the publishers of subjects store their messages in the queues that are bound to {@code amq.topic}. Any thread. */
+/** Lets the publishers of subjects store their messages in the AMQP queues that are bound to {@code amq.topic}. Any thread. */
 final class SubjectQueues implements BoundQueues {
     private final BrokerContext parts;
     private final SubjectRoutes routes;

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes queues whose life has ended. No client would try again, so this class does. Any thread; does not block. */
+/** Deletes AMQP and STOMP queues whose lifetime has ended. No client would try again, so this class does. Any thread; does not block. */
 final class QueueRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRemoval.class);
     private static final int QUEUES_AT_ONCE_MAX = 1_000;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes the messages of SEND frames, after it has declared the queues that they name. On the event loop. */
+/** Publishes the messages of STOMP's SEND frames, after it has declared the queues that they name. On the event loop. */
 final class SendHandler {
     private static final String NOT_STORED = "Message not stored";
 

@@ -25,8 +25,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary queue on its own node: it gives its {@link QueueContents} to its consumers. Nothing survives the process. Any thread. Each call
- * is one step under the lock; receivers, publishers and other queues are called after it, so that no two queues are ever locked together.
+ * A temporary AMQP or STOMP queue on its own node: it gives its {@link QueueContents} to its consumers. Nothing survives the process. Any
+ * thread. Each call is one step under the lock; receivers, publishers and other queues are called after it, so that no two queues are ever
+ * locked together.
  */
 final class MemoryQueue implements QueueAccess {
     /** How long the publishers of a queue that fills up wait for its consumers, at most. */

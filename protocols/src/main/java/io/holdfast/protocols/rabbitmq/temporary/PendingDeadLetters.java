@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes the dead letters of one temporary queue to its exchange in their order, or drops them if it has none. They count as memory of the
- * queue until they are stored, and they outlive the queue. Any thread.
+ * Takes the dead letters of one temporary AMQP or STOMP queue to its exchange in their order, or drops them if it has none. They count as
+ * memory of the queue until they are stored, and they outlive the queue. Any thread.
  */
 final class PendingDeadLetters {
     private static final int IN_FLIGHT_MAX = 256;

@@ -18,8 +18,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links of this node, as gRPC streams: one to each node whose temporary queues it uses, and one from each node that uses its own. A
- * link opens when it is needed, on a connection of its own. Any thread.
+ * The links of this node, as gRPC streams: one to each node whose temporary AMQP and STOMP queues it uses, and one from each node that uses
+ * its own. A link opens when it is needed, on a connection of its own. Any thread.
  */
 final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase implements AutoCloseable {
     static final int SILENT_TICKS_MAX = 10;

@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a link on the node that uses the queues of another. It sends calls in their order, and passes on answers and deliveries. When
- * the link ends, open calls fail and consumers end; nothing is repeated. Any thread. It calls nobody while it has its lock.
+ * The client end of a link to the temporary AMQP and STOMP queues of another node. It sends calls in their order, and passes on answers and
+ * deliveries. When the link ends, open calls fail and consumers end; nothing is repeated. Any thread. It calls nobody while it has its lock.
  */
 final class RemoteQueueClient extends PeerStream<TemporaryCall> {
     /** Of the calls that have not taken effect yet: publishers pause above the first size, and are refused above the second. */

@@ -27,8 +27,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The end of a link on the node that has the queues. It makes the calls of a {@link RemoteQueueClient} in their order. When the link ends, it cancels
- * the consumers of the other node, and releases what they hold. Any thread.
+ * Serves this node's temporary AMQP and STOMP queues to one other node. It makes the calls of a {@link RemoteQueueClient} in their order.
+ * When the link ends, it cancels the consumers of the other node, and releases what they hold. Any thread.
  */
 final class RemoteQueueServer extends PeerStream<TemporaryEvent> {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);

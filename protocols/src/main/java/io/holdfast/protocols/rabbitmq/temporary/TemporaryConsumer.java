@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer of a temporary queue, on the node of its connection. It passes offers to its receiver, and pays for them with its credits.
+ * A consumer of a temporary AMQP or STOMP queue, on the node of its connection. It delivers messages up to the prefetch limit.
  *
  * <p>It tells the queue how much credit there is, and takes the credit only when a message arrives. So an idle consumer blocks no credit
  * that it shares with others. If the credit is gone by then, the queue takes the rest back. The consumer then takes credit in advance for as

@@ -20,7 +20,10 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 
-/** The offsets that a producer sends to its transaction. A member that has lost a partition gets a code after which the producer aborts. Any thread. */
+/**
+ * The offsets that a Kafka producer sends to its transaction. A member that has lost a partition gets a code after which the producer aborts.
+ * Any thread.
+ */
 public final class KafkaStagedOffsets {
     private final KafkaContext gateway;
     private final KafkaOffsets commits;

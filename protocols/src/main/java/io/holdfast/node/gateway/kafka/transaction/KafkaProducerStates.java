@@ -27,8 +27,8 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMa
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
 
 /**
- * Shows operators the producers of the partitions that this node leads, and aborts their transactions. It works on one partition of a request
- * after the other. Any thread.
+ * Shows Kafka's tools the producers of the partitions that this node leads, and aborts their transactions. It works on one partition of a
+ * request after the other. Any thread.
  */
 public final class KafkaProducerStates {
     private final KafkaContext gateway;

@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The topics from which some filters get messages: their homes, former homes, and the fallback topic. One thread at a time updates; any thread asks. */
+/**
+ * The topics from which some MQTT filters get messages: their homes, former homes, and the fallback topic. One thread at a time updates; any
+ * thread asks.
+ */
 final class FollowedTopics {
     /** The caller matches its own filters. */
     private static final List<SubjectFilter> EVERYTHING = List.of(SubjectFilter.parse(">"));

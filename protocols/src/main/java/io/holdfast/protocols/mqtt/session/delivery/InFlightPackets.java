@@ -70,7 +70,7 @@ final class InFlightPackets {
         return toRepeat.isEmpty() ? null : toRepeat.iterator().next();
     }
 
-    /** Returns false if the client has answered the flight meanwhile, so that it needs no repetition. */
+    /** Returns false if the client has answered the packet meanwhile, so that it needs no repetition. */
     boolean repeats(Packet unacked) {
         return toRepeat.remove(unacked);
     }

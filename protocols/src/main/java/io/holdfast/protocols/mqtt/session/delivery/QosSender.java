@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends stored messages as fast as the client acknowledges them, and takes its acknowledgements. For QoS 2, the packet id of a message is
- * stored before the client gets the message, and the release before the client gets that. So no connection gets a message again under
+ * Sends stored MQTT messages as fast as the client acknowledges them, and takes its acknowledgements. For QoS 2, the packet id of a message
+ * is stored before the client gets the message, and the release before the client gets that. So no connection gets a message again under
  * another id, or after its id was freed. Only on the thread of the session.
  */
 final class QosSender {
@@ -45,16 +45,16 @@ final class QosSender {
 
     private boolean isReleasing;
 
-    /** What the outflow needs of its session. */
+    /** The calls of the sender to its session. */
     interface Session {
         /** Null if there is none now; the session calls {@link #proceed} when there is. */
         @Nullable
         OutgoingMessage poll();
 
-        /** The message of an earlier connection's flight. Empty if it is gone. */
+        /** The message of a packet that an earlier connection left in flight. Empty if it is gone. */
         CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked);
 
-        /** Completes when the flights as of now are stored. If it fails, the connection ends. */
+        /** Completes when the packets that are now in flight are stored. If it fails, the connection ends. */
         CompletableFuture<Void> save();
 
         /** Completes when the user's limit permits more. */
@@ -84,7 +84,7 @@ final class QosSender {
         inFlight.releaseLeases();
     }
 
-    /** Whether the client has got the flights of earlier connections, and all that {@link Session#poll} has returned. */
+    /** Whether the client has got the unacknowledged packets of earlier connections, and all that {@link Session#poll} has returned. */
     boolean hasSentAllTaken() {
         return isRunning && !hasBatch && inFlight.nextToRepeat() == null;
     }

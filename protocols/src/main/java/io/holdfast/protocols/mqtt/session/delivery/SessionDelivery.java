@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of one connection's session, and the messages for its client. Only on {@link SessionListener#thread}; no method blocks.
- * Futures complete on any thread, and fail with a {@link Refusal}.
+ * The subscriptions of one MQTT connection's session, and the messages for its client. Only on {@link SessionListener#thread}; no method
+ * blocks. Futures complete on any thread, and fail with a {@link Refusal}.
  */
 public final class SessionDelivery implements OpenCall {
     /** Of all topics that a new subscription makes its session follow. */

@@ -192,7 +192,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
         if (!waiting.isEmpty() && waiting.element().topicId() == topicId) {
             waiting.clear();
             endPage();
-            client.thread().execute(hasMessages); // the outflow frees the page
+            client.thread().execute(hasMessages); // the QosSender frees the page
         }
     }
 

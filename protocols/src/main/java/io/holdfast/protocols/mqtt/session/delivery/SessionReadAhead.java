@@ -77,12 +77,12 @@ final class SessionReadAhead {
                                 .thenCompose(again -> again));
     }
 
-    /** The outflow has got all messages of the page that it will get. */
+    /** The {@link QosSender} has got all messages of the page that it will get. */
     void polled(PageMemory page) {
         polled.add(page);
     }
 
-    /** The outflow has given the connection all that it has got. */
+    /** The {@link QosSender} has given the connection all that it has got. */
     void sent() {
         polled.forEach(PageMemory::closeWhenWritten);
         polled.clear();

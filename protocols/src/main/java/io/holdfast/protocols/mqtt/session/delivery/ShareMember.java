@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** One session as a consumer in the queue groups of one filter of a shared subscription. Only on its thread, except {@link #follows}. */
+/** One MQTT session as a consumer in the queue groups of one filter of a shared subscription. Only on its thread, except {@link #follows}. */
 final class ShareMember {
     private final DeliveryContext resources;
     private final SessionConnection client;

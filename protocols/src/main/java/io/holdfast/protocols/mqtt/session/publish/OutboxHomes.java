@@ -33,7 +33,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Gives wills and messages of QoS 2 the same way as other messages, when the shard of their session publishes them. Any thread. */
+/** Routes MQTT wills and QoS 2 messages like other messages, when the shard of their session publishes them. Any thread. */
 public final class OutboxHomes implements MessageHomes {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 

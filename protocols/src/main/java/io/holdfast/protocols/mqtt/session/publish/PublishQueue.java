@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the messages of one connection in order while some of them wait: to be retained, or for their topic. They all wait at the same time.
- * Only on the connection's thread.
+ * Keeps the messages of one MQTT connection in order while some of them wait: to be retained, or for their topic. They all wait at the same
+ * time. Only on the connection's thread.
  */
 final class PublishQueue {
-    /** The connection pauses above it, until the line is empty. */
+    /** The connection pauses above it, until the queue is empty. */
     static final int BYTES_MAX = 1 << 20;
 
     /** The objects of a waiting message, roughly. */

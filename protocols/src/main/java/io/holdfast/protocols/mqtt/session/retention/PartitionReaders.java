@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 
-/** The sessions and shared subscriptions that read one partition, at one moment. One thread. */
+/** The MQTT sessions and shared subscriptions that read one partition, at one moment. One thread. */
 final class PartitionReaders {
     static final SubjectFilter ALL = SubjectFilter.parse(">");
 

@@ -18,8 +18,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The messages that this node has in the outbox of one shard. It lets only so many bytes in at a time, so that a fast client waits instead
- * of being refused, and asks the shard about all of them in one call. Any thread may call; the work runs on the thread of its link.
+ * Tracks the MQTT messages that this node has in the outbox of one shard. It lets only so many bytes in at a time, so that a fast client
+ * waits instead of being refused, and asks the shard about all of them in one call. Any thread may call; the work runs on the thread of its
+ * link.
  */
 final class OutboxWatch {
     /** How long a message may stay in the outbox before its sender is told that the outcome is unknown. */

@@ -29,8 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * Gets sessions for the connections of this node, and gives them up for newer ones. A connection that has the session is asked to end first,
- * so that its last positions and its way of closing count. Any thread.
+ * Claims MQTT sessions for the connections of this node, and releases them for newer connections. A connection that has the session is asked
+ * to end first, so that its last positions and its way of closing count. Any thread.
  */
 final class SessionClaims {
     private static final int CLIENT_ID_BYTES_MAX = 1024;

@@ -43,7 +43,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the leader of a shard of sessions, on this or another node. Has the coordinators of this node's replicas. Any thread. */
+/** Finds the leader of a shard of MQTT sessions, on this or another node. Has the coordinators of this node's replicas. Any thread. */
 final class SessionCoordinators {
     /** The time of one attempt. A leader that is cut off may never answer. */
     private static final Duration ATTEMPT = Duration.ofSeconds(3);

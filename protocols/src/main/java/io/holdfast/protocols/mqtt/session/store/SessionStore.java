@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the sessions of clients in the shards of a system topic, and adds the service that shows them. Any thread. */
+/** Keeps the MQTT sessions of clients in the shards of a system topic, and adds the service that shows them. Any thread. */
 public final class SessionStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionStore.class);
     private static final long DRAIN_SECONDS_MAX = 5;

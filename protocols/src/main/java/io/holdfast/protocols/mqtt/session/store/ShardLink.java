@@ -38,9 +38,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node as an owner of sessions in one shard. It sends the operations of all its connections in order, one numbered batch at a time, and
- * repeats a batch until it has the answers. Once a second it tells the shard that it is alive. If the shard has given it up, or stays
- * unreachable, it ends the connections and becomes a new owner. In memory only. Any thread may call; the work runs one task at a time.
+ * Connects this node, as an owner of MQTT sessions, to one shard. It sends the operations of all its connections in order, one numbered batch
+ * at a time, and repeats a batch until it has the answers. Once a second it tells the shard that it is alive. If the shard has given it up,
+ * or stays unreachable, it ends the connections and becomes a new owner. In memory only. Any thread may call; the work runs one task at a
+ * time.
  */
 final class ShardLink {
     /** A little longer than the shard waits for a silent owner. */
