@@ -1,7 +1,10 @@
 package io.holdfast.node.response;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import java.util.Comparator;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +15,9 @@ import java.util.stream.Stream;
  * So most turns go to waiters that differ from the majority, and the rest to the one that has waited longest. The budget guards it.
  */
 final class MemoryWaiters {
-    private static final long ALONE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** More waiters that have connected in the same second are a crowd. */
+    private static final int FEW = 4;
+
     private static final Comparator<Waiter> BY_WAIT =
             Comparator.comparingLong(Waiter::sinceNanos).thenComparingLong(Waiter::number);
 
@@ -20,8 +25,12 @@ final class MemoryWaiters {
     private final NavigableSet<Waiter> byConnection =
             new TreeSet<>(Comparator.comparingLong(Waiter::connectedNanos).thenComparingLong(Waiter::number));
 
-    /** No other waiter has connected shortly before these. */
+    private final SetMultimap<Long, Waiter> bySecond = HashMultimap.create();
+
+    /** Those that are not part of a crowd. */
     private final NavigableSet<Waiter> alone = new TreeSet<>(BY_WAIT);
+
+    private int turn;
 
     record Waiter(
             ResponseAccount recipient,
@@ -38,33 +47,36 @@ final class MemoryWaiters {
     void add(Waiter waiter) {
         byWait.add(waiter);
         byConnection.add(waiter);
-        Waiter before = byConnection.lower(waiter);
-        if (before == null || areApart(before, waiter)) {
+        Set<Waiter> together = connectedWith(waiter);
+        if (together.size() < FEW) {
             alone.add(waiter);
+        } else if (together.size() == FEW) {
+            together.forEach(alone::remove);
         }
-        Waiter after = byConnection.higher(waiter);
-        if (after != null && !areApart(waiter, after)) {
-            alone.remove(after);
-        }
+        together.add(waiter);
     }
 
-    private static boolean areApart(Waiter earlier, Waiter later) {
-        return later.connectedNanos() - earlier.connectedNanos() >= ALONE_NANOS;
+    private Set<Waiter> connectedWith(Waiter waiter) {
+        return bySecond.get(TimeUnit.NANOSECONDS.toSeconds(waiter.connectedNanos()));
     }
 
     boolean remove(Waiter waiter) {
         alone.remove(waiter);
+        connectedWith(waiter).remove(waiter);
         byConnection.remove(waiter);
         return byWait.remove(waiter);
     }
 
-    Waiter next(long turn) {
-        return switch (Math.floorMod(turn, 6)) {
-            case 0, 3 -> byConnection.last();
-            case 1, 4 -> alone.isEmpty() ? byWait.first() : alone.first();
-            case 2 -> byWait.last(); // a client that was served, and is back for more
+    Waiter next() {
+        return switch (Math.floorMod(turn, 4)) {
+            case 0, 1 -> alone.isEmpty() ? byConnection.last() : alone.first();
+            case 2 -> byConnection.last();
             default -> byWait.first();
         };
+    }
+
+    void endTurn() {
+        turn++;
     }
 
     boolean isEmpty() {

@@ -97,6 +97,19 @@ public final class Reservation implements AutoCloseable {
         }
     }
 
+    /** It no longer counts for its owner, whose other connections would have to wait behind all other owners until it is sent. */
+    void detachFromOwner() {
+        synchronized (budget) {
+            SizeClass.Account in = account;
+            if (in != null) {
+                SizeClass.Account detached = new SizeClass.Account(in.sizeClass(), "", in.isDemoted());
+                in.sizeClass().add(in, -bytes);
+                in.sizeClass().add(detached, bytes);
+                account = detached;
+            }
+        }
+    }
+
     /** Frees the memory. Later calls of any method hold none. */
     @Override
     public void close() {

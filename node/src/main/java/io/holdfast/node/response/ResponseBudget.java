@@ -204,8 +204,9 @@ public final class ResponseBudget {
         return slow;
     }
 
-    /** Very slow clients keep half of a class, so that some always finish. They lose the rest only to clients that may be faster. */
+    /** Very slow clients keep half of a class, so that some finish. They lose the rest only to clients that may be faster. */
     private void evict(SizeClass sizeClass, List<ResponseProgress> slow, boolean isShort, long now) {
+        long keptMax = keptBytesMax(sizeClass);
         long wanted = isShort ? Long.MAX_VALUE : awaitedBytes(sizeClass, true, now);
         long freed = 0;
         for (ResponseProgress transfer : slow) {
@@ -221,13 +222,18 @@ public final class ResponseBudget {
             if (freed >= wanted || transfer.isStalled(now) || !transfer.isVerySlow(now)) {
                 continue;
             }
-            if (kept == 0 || kept + bytes <= sizeClass.capacity() / 2) {
+            if (kept + bytes <= keptMax) {
                 kept += bytes;
+                transfer.reservation.detachFromOwner();
             } else {
                 freed += bytes;
                 transfer.outlet.evict();
             }
         }
+    }
+
+    private synchronized long keptBytesMax(SizeClass sizeClass) {
+        return sizeClass.usableBytes() / 2;
     }
 
     private synchronized long awaitedBytes(SizeClass sizeClass, boolean alsoBySlow, long now) {

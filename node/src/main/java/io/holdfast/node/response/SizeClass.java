@@ -4,6 +4,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.response.MemoryWaiters.Waiter;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -25,10 +26,11 @@ final class SizeClass {
     private final int eighths;
     private final MemoryShare share;
     private final Map<String, Long> heldByOwner = new HashMap<>();
-    private final Map<Account, MemoryWaiters> waiters = new HashMap<>();
+    /** The account that has had the last turn comes last. */
+    private final Map<Account, MemoryWaiters> waiters = new LinkedHashMap<>();
+
     private long heldBytes;
     private long demotedBytes;
-    private long turn;
 
     /** Under which limits memory is held or awaited. */
     record Account(SizeClass sizeClass, String owner, boolean isDemoted) {
@@ -47,6 +49,11 @@ final class SizeClass {
     /** Shrinks while other shares use the common memory. */
     long capacity() {
         return Math.min(share.bytesMax(), share.used() + share.available()) / 8 * eighths;
+    }
+
+    /** What it holds and can still get. The other classes may hold a part of its capacity. */
+    long usableBytes() {
+        return Math.min(capacity(), heldBytes + share.available());
     }
 
     Account account(ResponseAccount recipient) {
@@ -128,7 +135,8 @@ final class SizeClass {
     void serve(BiConsumer<Waiter, Reservation> grant) {
         for (var next = nextAccount(); next != null; next = nextAccount()) {
             Account account = next.getKey();
-            Waiter waiter = next.getValue().next(turn);
+            MemoryWaiters line = next.getValue();
+            Waiter waiter = line.next();
             if (!account.isDemoted && isDemoted(waiter.recipient())) {
                 remove(waiter);
                 enqueue(account.demoted(), waiter);
@@ -138,8 +146,10 @@ final class SizeClass {
             if (granted == null) {
                 return;
             }
+            line.endTurn();
+            waiters.remove(account);
+            waiters.put(account, line);
             remove(waiter);
-            turn++;
             grant.accept(waiter, granted);
         }
     }
@@ -152,7 +162,7 @@ final class SizeClass {
         return waiters.entrySet().stream()
                 .filter(line -> isWithinLimits(line.getKey()))
                 .min(Map.Entry.comparingByKey(Comparator.comparingLong(this::heldBy)
-                        .thenComparing(account -> account.isDemoted == (demotedBytes > 0))))
+                        .thenComparing(account -> account.isDemoted && demotedBytes > 0)))
                 .orElse(null);
     }
 }

@@ -2,20 +2,27 @@ package io.holdfast.node.response;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.node.TestMemory;
 import io.holdfast.node.subject.router.SteppedTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResponseBudgetTest {
     private static final int MIB = 1 << 20;
     private static final int LARGEST = 17 * MIB;
 
-    private final MemoryShare share = MemoryShare.of(160 * MIB);
+    private final MemoryBudget root = TestMemory.ofDefaultNode();
+    private final MemoryShare share = root.share(MemoryUse.RESPONSES);
     private final SteppedTime timer = new SteppedTime();
     private final ResponseBudget budget = new ResponseBudget(share, timer, timer);
 
@@ -120,6 +127,34 @@ class ResponseBudgetTest {
         pass(12);
 
         assertThat(newcomer).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldServeNewConnectionsOfEachOwnerBesideCrowdsThatReconnect(boolean hasOnlyItsGuarantee) {
+        List<String> owners = List.of("ann", "bob", "cid", "dan");
+        if (hasOnlyItsGuarantee) {
+            root.share(MemoryUse.STATE).take(root.share(MemoryUse.STATE).available());
+        }
+        List<Reader> slow = new ArrayList<>();
+        for (String owner : owners) {
+            Stream.generate(() -> new Reader(budget.recipient(() -> owner), LARGEST, 1000))
+                    .limit(250)
+                    .forEach(slow::add);
+        }
+        pass(2);
+
+        List<CompletableFuture<Void>> fast = Stream.concat(owners.stream(), owners.stream())
+                .map(owner ->
+                        budget.recipient(() -> owner).reserve(LARGEST, LARGEST).thenAccept(Reservation::close))
+                .toList();
+        for (int second = 0; second < 60; second++) {
+            pass(1);
+            slow.replaceAll(one ->
+                    one.isEvicted ? new Reader(one.granted.join().recipient().sibling(), LARGEST, 1000) : one);
+        }
+
+        assertThat(fast).allMatch(CompletableFuture::isDone);
     }
 
     @Test
