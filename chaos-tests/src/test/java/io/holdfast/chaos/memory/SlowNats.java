@@ -13,7 +13,7 @@ import java.util.Objects;
 
 /** Clients of NATS. The protocol has no prefetch. It delivers at most once, so the well-behaved client repeats after any failure. */
 final class SlowNats extends ProtocolClients {
-    private static final int WINDOW_BYTES = 50_000;
+    private static final int WINDOW_BYTES = 1 << 20;
     private static final Duration ARRIVAL = PATIENCE.dividedBy(4);
 
     SlowNats(RunningCluster cluster, String topic) {

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  *   <li>Three quarters are shared. A backlog can grow to twice of what is free there, so large backlogs stop growing first.
  *   <li>The next eighth is for bursts of backlogs that have lost nothing, and the last eighth only for the small ones among them.
  *   <li>When the shared part is scarce, the largest backlogs without progress must discard their messages.
- *   <li>When the last eighth fills, the backlogs that have been behind longest must do so, even if they make progress.
+ *   <li>When half of the part for bursts is used, all that are behind may have to, first those that have stalled longest.
  * </ul>
  */
 final class BacklogBudget {
@@ -43,7 +43,7 @@ final class BacklogBudget {
 
     private final AtomicLong reclaimedNanos;
 
-    private record Candidate(SubscriberBacklog backlog, long bytes, long nanosBehind) {}
+    private record Candidate(SubscriberBacklog backlog, long bytes, long nanosStalled, long nanosBehind) {}
 
     BacklogBudget(LiveLimits limits, MemoryShare share, Counter dropped, LongSupplier nanos) {
         this.limits = limits;
@@ -83,8 +83,17 @@ final class BacklogBudget {
         }
         long capacity = memory.capacity();
         long used = memory.used() + addedBytes;
-        boolean mayUseAll = !isSlow && from <= Math.min(SMALL_BYTES, (capacity - used) / SMALL_BACKLOGS);
+        boolean mayUseAll = !isSlow && from <= smallBytes(capacity - used);
         return mayUseAll ? used <= capacity : to <= allowedBytes(capacity, used, isSlow);
+    }
+
+    private static long smallBytes(long freeBytes) {
+        return Math.min(SMALL_BYTES, freeBytes / SMALL_BACKLOGS);
+    }
+
+    /** A backlog up to this size has caught up. A larger one can pause publishers, well before it loses messages. */
+    long caughtUpBytes() {
+        return smallBytes(memory.capacity() - memory.used()) / 4;
     }
 
     private static long allowedBytes(long capacity, long used, boolean isSlow) {
@@ -118,16 +127,17 @@ final class BacklogBudget {
         long capacity = memory.capacity();
         long used = memory.used();
         long scarceFrom = sharedBytes(capacity) / 4 * 3;
-        boolean isUrgent = used > capacity / 32 * 29;
+        boolean isUrgent = used > capacity / 16 * 13;
         if (used <= scarceFrom || !isReclaimDue(isUrgent ? URGENT_INTERVAL_NANOS : RECLAIM_INTERVAL_NANOS)) {
             return;
         }
         long freed = evict(used - scarceFrom, BacklogBudget::isStuck, Comparator.comparingLong(Candidate::bytes));
         if (isUrgent) {
+            long keptBytes = Math.min(SMALL_BYTES, capacity / 2 / Math.max(1, backlogs.size()));
             evict(
                     used - freed - sharedBytes(capacity),
-                    one -> !isStuck(one) && one.pendingBytes() > SMALL_BYTES && one.nanosBehind() > BEHIND_NANOS,
-                    Comparator.comparingLong(Candidate::nanosBehind));
+                    one -> !isStuck(one) && one.pendingBytes() > keptBytes && one.nanosBehind() > BEHIND_NANOS,
+                    Comparator.comparingLong(Candidate::nanosStalled).thenComparingLong(Candidate::nanosBehind));
         }
     }
 
@@ -145,7 +155,8 @@ final class BacklogBudget {
     private long evict(long wantedBytes, Predicate<SubscriberBacklog> mayLose, Comparator<Candidate> order) {
         List<Candidate> candidates = backlogs.stream()
                 .filter(mayLose)
-                .map(backlog -> new Candidate(backlog, backlog.proportionalBytes(), backlog.nanosBehind()))
+                .map(backlog -> new Candidate(
+                        backlog, backlog.proportionalBytes(), backlog.nanosWithoutProgress(), backlog.nanosBehind()))
                 .sorted(order.reversed())
                 .toList();
         long freed = 0;

@@ -13,9 +13,6 @@ public final class SubscriberBacklog implements AutoCloseable {
     /** About the heap with which a backlog and its owner refer to shared content. */
     private static final long REFERENCE_BYTES = 512;
 
-    /** A backlog up to this size has caught up, and never counts as far behind. */
-    private static final long SHARE_FROM_BYTES = 16 << 10;
-
     /** Publishers do not wait for a subscriber that has read nothing for this time. */
     static final long PROGRESS_NANOS = 1_000_000_000;
 
@@ -124,10 +121,11 @@ public final class SubscriberBacklog implements AutoCloseable {
     private void setReserved(long ownBytes) {
         reserved = ownBytes;
         long bytes = ownBytes + shared.bytes();
-        if (bytes <= SHARE_FROM_BYTES) {
+        boolean hasCaughtUp = bytes <= STEP_BYTES || bytes <= budget.caughtUpBytes();
+        if (hasCaughtUp) {
             pausedNanos = 0;
         }
-        if (hasShare != (bytes > SHARE_FROM_BYTES && !isSlow)) {
+        if (hasShare != (!hasCaughtUp && !isSlow)) {
             hasShare = !hasShare;
             budget.addShares(hasShare ? 1 : -1);
         }

@@ -238,4 +238,37 @@ class SubscriberBacklogTest {
         assertThat(behind.offer(MIB)).isFalse();
         assertThat(live.open(() -> {}).offer(MIB)).isTrue();
     }
+
+    @Test
+    void shouldMakeRoomForABurstByEvictingThoseThatHaveStalledLongest() {
+        List<SubscriberBacklog> stalled = new ArrayList<>();
+        for (int i = 0; i < 3_580; i++) {
+            int number = i;
+            stalled.add(budget.open(() -> stalled.get(number).close()));
+            stalled.get(i).offer(32 * KIB);
+            nanos += 1_000;
+        }
+        stalled.get(0).release(KIB);
+        nanos += TimeUnit.MILLISECONDS.toNanos(500);
+        SubscriberBacklog fast = open();
+
+        IntStream.range(0, 600).forEach(i -> fast.offer(KIB));
+
+        assertThat(fast.takeDropped()).isZero();
+        assertThat(stalled.get(0).pendingBytes()).isPositive();
+        assertThat(stalled.get(1).pendingBytes()).isZero();
+    }
+
+    @Test
+    void shouldPausePublishersBeforeSmallBacklogsFillASmallShare() {
+        BacklogBudget small = new BacklogBudget(FakeCluster.LIMITS, MemoryShare.of(12 * MIB), dropped, () -> nanos);
+        List<SubscriberBacklog> all =
+                IntStream.range(0, 1_000).mapToObj(i -> small.open(() -> {})).toList();
+
+        while (dropped.getCount() == 0 && all.stream().noneMatch(SubscriberBacklog::isBehind)) {
+            all.forEach(backlog -> backlog.offer(KIB));
+        }
+
+        assertThat(dropped.getCount()).isZero();
+    }
 }
