@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendQueue {
     private static final Duration RETRY_AFTER = Duration.ofMillis(20);
+    private static final int SMALL_BYTES = 1 << 20;
 
     private final MemoryShare partitionBudget;
     private final MemoryShare nodeBudget;
@@ -52,7 +53,10 @@ final class AppendQueue {
         if (!partitionBudget.tryTake(bytes)) {
             return refuse("the partition has too many bytes in flight: slow down and send it again");
         }
-        if (!nodeBudget.tryTake(bytes)) {
+        if (bytes <= SMALL_BYTES && nodeBudget.used() + bytes <= nodeBudget.bytesMax()) {
+            // One large batch can fill what the share is guaranteed. A small one is in the heap already.
+            nodeBudget.take(bytes);
+        } else if (!nodeBudget.tryTake(bytes)) {
             partitionBudget.release(bytes);
             return refuse("the node has too many bytes in flight: slow down and send it again");
         }

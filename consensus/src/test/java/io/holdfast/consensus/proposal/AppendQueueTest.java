@@ -2,7 +2,9 @@ package io.holdfast.consensus.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.proposal.AppendQueue.Pending;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.record.Compression;
@@ -59,5 +61,16 @@ class AppendQueueTest {
 
         assertThat(duplicate.then(partlyNew).then(whollyNew))
                 .isEqualTo(new AppendResult(114, 16, 0, false, false, 14, null, 130));
+    }
+
+    @Test
+    void shouldAcceptASmallBatchBesideALargeOneWhileOtherSharesHaveTheRest() {
+        MemoryBudget budget = new MemoryBudget(512 << 20, 0, Runnable::run);
+        MemoryShare proposals = budget.share(MemoryUse.PROPOSALS);
+        budget.share(MemoryUse.STATE).take(budget.share(MemoryUse.STATE).available());
+        proposals.take(17 << 20);
+
+        assertThat(new AppendQueue(partition, proposals).offer(List.of(batch(Terms.NONE))))
+                .isNotDone();
     }
 }

@@ -133,7 +133,7 @@ public final class UploadMemory {
         }
     }
 
-    /** Those first that got the most while they seemed prompt. Steady ones stay unless they exceed their level. */
+    /** Only as far as they hold more than their part. Those first that got the most while they seemed prompt. */
     private void abortCrawling(long bytes) {
         List<Upload> crawling = active.stream()
                 .filter(upload -> (upload.awaitsClient || upload.waitsIn != null)
@@ -141,10 +141,12 @@ public final class UploadMemory {
                         && upload.progress.isCrawling())
                 .sorted(Comparator.comparingLong(upload -> -upload.progress.promptBytes()))
                 .toList();
-        long excess = crawling.stream().mapToLong(upload -> upload.heldBytes).sum() - percent(SLOW_LEVEL_PERCENT);
+        long crawlingBytes =
+                crawling.stream().mapToLong(upload -> upload.heldBytes).sum();
         long freed = 0;
         for (Upload upload : crawling) {
-            if (freed < bytes && (upload.hasBurst() || freed < excess)) {
+            long kept = percent(upload.hasBurst() ? LANE_PERCENT : SLOW_LEVEL_PERCENT);
+            if (freed < Math.min(bytes, crawlingBytes - kept)) {
                 freed += upload.heldBytes;
                 upload.abort(UploadProgress.TOO_SLOW);
             }
@@ -273,7 +275,7 @@ public final class UploadMemory {
             }
         }
 
-        /** Like {@link #mayRead}, for a protocol that cannot wait and knows no size. It refuses the request instead. */
+        /** Like {@link #mayRead}, for a protocol that cannot wait and knows no size. It refuses a large or slow request instead. */
         public boolean tryRead(long arrivedBytes) {
             synchronized (UploadMemory.this) {
                 progress.add(arrivedBytes, size());
@@ -281,7 +283,7 @@ public final class UploadMemory {
                 if (needsTurn() && lane().hasRoomFor(this)) {
                     beginTurn(lane());
                 }
-                awaitsClient = !needsTurn();
+                awaitsClient = !needsTurn() || (!hasBurst() && !progress.isSlow() && share.available() > 0);
                 hasRefused |= !awaitsClient;
                 return awaitsClient;
             }

@@ -316,4 +316,21 @@ class IncomingFramesTest {
         stranger.isKnown = false;
         assertThat(stranger.begin(70_000).failure).hasMessageContaining("without credentials");
     }
+
+    @Test
+    void shouldKeepACrawlingUploadWhilePromptOnesFillTheMemory() {
+        Client crawling = new Client().begin(PICTURE).upload(PICTURE / 2);
+        List<Client> prompt = new ArrayList<>();
+
+        for (int tick = 0; tick < 40; tick++) {
+            if (tick == 20) {
+                Stream.generate(() -> new Client().begin(PICTURE)).limit(40).forEach(prompt::add);
+            }
+            crawling.upload(2_000);
+            prompt.forEach(client -> client.upload(PICTURE / 2));
+            passTime();
+        }
+
+        assertThat(crawling.failure).isNull();
+    }
 }

@@ -14,6 +14,7 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.TestInbound;
+import io.holdfast.node.request.UploadMemory;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.BackupServiceGrpc;
@@ -116,6 +117,18 @@ class CallMemoryTest {
         }
 
         assertThat(channel.shutdown().awaitTermination(2, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void shouldAcceptASmallRequestWhileUploadsHaveAllTurns() {
+        UploadMemory uploads = inbound.memory.uploads();
+        for (int bytes : new int[] {MEMORY, 2 * REQUEST_BYTES, 100_000}) {
+            Upload upload = uploads.open(() -> TestInbound.OTHER_PORT, null);
+            upload.begin(0);
+            upload.add(bytes);
+
+            assertThat(upload.tryRead(bytes)).isTrue();
+        }
     }
 
     /** A call reads nothing until it has a thread. */
