@@ -42,12 +42,12 @@ public final class TestCluster extends RunningCluster {
      *
      * @param jvmOptions override the usual ones
      */
-    public static TestCluster startWithAllPorts(List<String> jvmOptions) throws IOException {
+    public static TestCluster startWithAllPorts(int nodes, List<String> jvmOptions) throws IOException {
         List<String> ports = Stream.of(AMQP, STOMP, MQTT, NATS)
                 .map(setting -> setting.replace("=", ": "))
                 .toList();
         // The file of a local node has Kafka's port already.
-        return start(1, ports, Map.of("HOLDFAST_LISTEN_KAFKA_PORT", Integer.toString(KAFKA_PORT)), jvmOptions);
+        return start(nodes, ports, Map.of("HOLDFAST_LISTEN_KAFKA_PORT", Integer.toString(KAFKA_PORT)), jvmOptions);
     }
 
     private static TestCluster start(

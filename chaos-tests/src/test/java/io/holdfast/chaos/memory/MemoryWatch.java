@@ -1,6 +1,5 @@
 package io.holdfast.chaos.memory;
 
-import static io.holdfast.chaos.memory.ProtocolClients.NODE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +36,7 @@ final class MemoryWatch {
     }
 
     void check() {
-        assertThat(cluster.node(NODE).isRunning()).as("the node runs").isTrue();
+        assertThat(cluster.processes().nodes()).as("the nodes run").allMatch(node -> node.isRunning());
         get("/health/live");
         get("/health/ready");
         latest = read();

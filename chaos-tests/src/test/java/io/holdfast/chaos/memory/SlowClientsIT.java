@@ -41,20 +41,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Slow clients neither end a node with default settings nor stall a well-behaved client. System properties that begin with
  * {@code holdfast.slow.} set the number of {@code clients} and the least {@code seconds} for which they stay. {@code protocols},
- * {@code behaviours} and {@code sizes} select a part of the matrix, and {@code patience} limits the seconds of each wait.
+ * {@code behaviours} and {@code sizes} select a part of the matrix, and {@code patience} limits the seconds of each wait. With several
+ * {@code nodes}, the first one forwards for all clients. Those of Kafka are then left out, because they need the leader.
  */
 @EnabledOnOs(OS.LINUX)
 class SlowClientsIT {
     private static final int CLIENTS = Integer.getInteger("holdfast.slow.clients", 1_000);
+    private static final int NODES = Integer.getInteger("holdfast.slow.nodes", 1);
     private static final int STAY_SECONDS = Integer.getInteger("holdfast.slow.seconds", 2);
     private static final Duration WAIT_MAX =
             Duration.ofSeconds(Long.getLong("holdfast.slow.patience", PATIENCE.toSeconds()));
     private static final String ALL = "ALL";
     private static final int LOG_LINES = 25;
     private static final long MIXED_PRESSURE_BYTES_MIN = 64 << 20;
-
-    /** In this time, the node ends the first clients that keep memory from others. */
-    private static final int EVICTION_SECONDS = 12;
 
     /** Less than the timeouts after which a node closes slow connections. */
     private static final long ROUND_TRIP_MS_MAX = 20_000;
@@ -141,7 +140,9 @@ class SlowClientsIT {
         startNode();
         name = protocols + " " + behaviours + " " + size;
         try (HoldfastClient client = cluster.connect()) {
-            protocols.forEach(protocol -> loads.add(new ProtocolLoad(cluster, client, protocol, size)));
+            protocols.stream()
+                    .filter(protocol -> NODES == 1 || protocol != ServedProtocol.KAFKA)
+                    .forEach(protocol -> loads.add(new ProtocolLoad(cluster, client, protocol, size)));
             memory = new MemoryWatch(cluster);
             for (ProtocolLoad load : loads) {
                 load.prepare(CLIENTS / loads.size(), behaviours);
@@ -149,7 +150,6 @@ class SlowClientsIT {
 
             serveBesideSlowClients(size);
 
-            watchUntil("the largest messages", () -> all(ProtocolLoad::isBulkDone));
             watchUntil("the gauges to return to idle", () -> memory.clientBytes() == 0);
             loads.forEach(ProtocolLoad::assertNothingLost);
             loads.forEach(load -> load.topics().forEach(client.topics()::delete));
@@ -167,7 +167,7 @@ class SlowClientsIT {
     private static void startNode() throws IOException {
         if (cluster == null) {
             // The collector of production: with it, a large array takes more than its size.
-            cluster = TestCluster.startWithAllPorts(List.of("-Xmx512m", "-XX:-UseSerialGC", "-XX:+UseG1GC"));
+            cluster = TestCluster.startWithAllPorts(NODES, List.of("-Xmx512m", "-XX:-UseSerialGC", "-XX:+UseG1GC"));
         }
     }
 
@@ -175,21 +175,13 @@ class SlowClientsIT {
         try (SlowConnections connections = new SlowConnections()) {
             loads.forEach(load -> load.plans().forEach(connections::connect));
             sendUntil("all slow clients to ask", () -> all(ProtocolLoad::haveAllAsked));
-            loads.forEach(load -> load.beginBulk(threads));
             Stopwatch stay = Stopwatch.createStarted();
-            sendUntil(
-                    "the slow clients to take memory",
-                    () -> stay.elapsed(SECONDS) >= STAY_SECONDS
-                            && memory.highestClientBytes() >= size.pressureBytesMin);
+            sendUntil("the slow clients to stay", () -> stay.elapsed(SECONDS) >= STAY_SECONDS);
+            loads.forEach(load -> load.beginBulk(threads));
+            sendUntil("the slow clients to take memory", () -> memory.highestClientBytes() >= size.pressureBytesMin);
+            sendUntil("the many or largest messages", () -> all(ProtocolLoad::isBulkDone));
             if (size == MessageSize.SMALL) {
-                sendUntil(
-                        "messages for all kinds of readers",
-                        () -> all(ProtocolLoad::isBulkDone) && all(ProtocolLoad::haveReadersReceived));
-            } else {
-                // The node has room for only a few of these messages, and cannot know which new connection is fast.
-                sendUntil(
-                        "the largest messages",
-                        () -> all(ProtocolLoad::isBulkDone) || stay.elapsed(SECONDS) >= EVICTION_SECONDS);
+                sendUntil("messages for all kinds of readers", () -> all(ProtocolLoad::haveReadersReceived));
             }
             System.out.println(report(name));
         }
