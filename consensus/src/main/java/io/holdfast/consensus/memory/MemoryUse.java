@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The shares of the budget. Each has a guaranteed and a largest part, in percent of the budget for its kind of memory. */
 public enum MemoryUse {
-    /** Connections, and their channels, streams and consumers. */
+    /** Connections, and their channels, streams, consumers and subscriptions. Also the copies of the subscriptions of other nodes. */
     CONNECTIONS(MemoryKind.HEAP, 5, 60),
 
     /** Complete requests, until the answer. */

@@ -117,7 +117,7 @@ public final class ClientSocket {
 
     RequestContext context(Caller caller, boolean isCounted) {
         long deadline = System.nanoTime() + RequestContext.DEADLINE_DEFAULT.toNanos();
-        return new RequestContext(caller, address(), deadline, false, isCounted, closed);
+        return new RequestContext(caller, address(), deadline, false, isCounted, closed, account);
     }
 
     /** @throws Refusal QUOTA_EXCEEDED if the node or the user has too many connections */

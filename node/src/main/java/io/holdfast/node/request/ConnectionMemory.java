@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of connections, and the heap that they hold without messages, such as for channels, consumers and streams. It does not
+ * Limits the number of connections, and the heap that they hold without messages, such as for channels, consumers, subscriptions and streams. It does not
  * depend on what other shares have borrowed, because a consumer must be able to connect to free that. Any thread; this object's lock guards
  * all its parts.
  */
@@ -28,6 +28,9 @@ public final class ConnectionMemory {
     private static final Level FOR_ORDINARY = new Level(100, 90);
     private static final Level FOR_OTHERS = new Level(60, 45);
     private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** For what belongs to no connection of a client. */
+    public static final Account UNLIMITED = unlimited().port(0, 1, 0, false).accept();
 
     private final MemoryShare share;
     private final OwnedBytes held;
@@ -50,9 +53,10 @@ public final class ConnectionMemory {
         return new Port(number, connectionsMax, connectionBytes + (hasTls ? TLS_BYTES : 0));
     }
 
+    /** The share also has the copies of the subscriptions of other nodes. */
     private boolean fits(MemoryOwner owner, long bytes, Level level) {
         long percent = share.bytesMax() / 100;
-        return held.used() + bytes <= level.ofNode * percent && held.usedBy(owner) + bytes <= level.ofOwner * percent;
+        return share.used() + bytes <= level.ofNode * percent && held.usedBy(owner) + bytes <= level.ofOwner * percent;
     }
 
     private static Refusal tooMany(String why) {
@@ -167,7 +171,7 @@ public final class ConnectionMemory {
                 if (!(isOrdinary && own == 0) && !fits(owner, more, isOrdinary ? FOR_ORDINARY : FOR_OTHERS)) {
                     throw Refusal.later(
                             ErrorReason.ERROR_REASON_OVERLOADED,
-                            "use fewer channels, consumers, calls or headers at a time: the node has no memory for more",
+                            "use fewer channels, consumers, subscriptions, calls or headers at a time: the node has no memory for more",
                             RETRY);
                 }
                 count(more);

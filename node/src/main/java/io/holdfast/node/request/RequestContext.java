@@ -22,6 +22,7 @@ import java.util.function.Function;
  * @param audited permissions for which the audit log already has this request as permitted
  * @param acceptsAnyReplica whether the request only reads, and accepts what a node knows without a leader: see {@link AnyReplica}
  * @param allowance the memory for the records of the response
+ * @param connection counts what the request keeps in the heap while it is open, such as subscriptions
  */
 public record RequestContext(
         Caller caller,
@@ -32,13 +33,25 @@ public record RequestContext(
         CompletableFuture<Void> cancelled,
         List<Need> audited,
         boolean acceptsAnyReplica,
-        ReadAllowance allowance) {
+        ReadAllowance allowance,
+        ConnectionMemory.Account connection) {
 
     /** Used if a caller sets no deadline. */
     public static final Duration DEADLINE_DEFAULT = Duration.ofMinutes(1);
 
     /** Longest time for which a request is retried, even if its caller waits longer. */
     private static final Duration RETRIES_MAX = Duration.ofSeconds(10);
+
+    /** The context of a request that has not arrived on the connection of a client. */
+    public RequestContext(
+            Caller caller,
+            String from,
+            long callerDeadlineNanos,
+            boolean isForwarded,
+            boolean isCounted,
+            CompletableFuture<Void> cancelled) {
+        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, ConnectionMemory.UNLIMITED);
+    }
 
     /** The context of a request that has just arrived. */
     public RequestContext(
@@ -47,7 +60,8 @@ public record RequestContext(
             long callerDeadlineNanos,
             boolean isForwarded,
             boolean isCounted,
-            CompletableFuture<Void> cancelled) {
+            CompletableFuture<Void> cancelled,
+            ConnectionMemory.Account connection) {
         this(
                 caller,
                 from,
@@ -57,7 +71,8 @@ public record RequestContext(
                 cancelled,
                 List.of(),
                 false,
-                MemoryGrant.UNLIMITED);
+                MemoryGrant.UNLIMITED,
+                connection);
     }
 
     /** The context of a request that a node makes on its own behalf. */
@@ -78,7 +93,16 @@ public record RequestContext(
     /** The same context for a part of the work that can end earlier, such as a stream that is closed. */
     public RequestContext until(CompletableFuture<Void> end) {
         return new RequestContext(
-                caller, from, callerDeadlineNanos, isForwarded, isCounted, end, audited, acceptsAnyReplica, allowance);
+                caller,
+                from,
+                callerDeadlineNanos,
+                isForwarded,
+                isCounted,
+                end,
+                audited,
+                acceptsAnyReplica,
+                allowance,
+                connection);
     }
 
     /** The same context with another deadline, which begins now. For one request of a stream. */
@@ -92,7 +116,8 @@ public record RequestContext(
                 cancelled,
                 audited,
                 acceptsAnyReplica,
-                allowance);
+                allowance,
+                connection);
     }
 
     /** The same context with the default deadline from now on, for a request that may have taken long to arrive. */
@@ -111,7 +136,8 @@ public record RequestContext(
                 cancelled,
                 needs,
                 acceptsAnyReplica,
-                allowance);
+                allowance,
+                connection);
     }
 
     public RequestContext withAllowance(ReadAllowance other) {
@@ -124,7 +150,8 @@ public record RequestContext(
                 cancelled,
                 audited,
                 acceptsAnyReplica,
-                other);
+                other,
+                connection);
     }
 
     /** Runs a read as {@link ReadAllowance#read} does. It waits for memory as long as the caller waits. */
@@ -144,7 +171,8 @@ public record RequestContext(
                         cancelled,
                         audited,
                         accepts,
-                        allowance);
+                        allowance,
+                        connection);
     }
 
     /**

@@ -21,6 +21,7 @@ import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Authenticator;
 import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.GrpcDialect;
@@ -31,6 +32,7 @@ import io.holdfast.node.response.ResponseAccount;
 import io.holdfast.node.response.ResponseSlot;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -157,7 +159,8 @@ final class GrpcCalls {
                         System.nanoTime() + leftNanos,
                         forwardedFor != null,
                         false,
-                        new CompletableFuture<>())
+                        new CompletableFuture<>(),
+                        Objects.requireNonNullElse(ConnectionFilter.accountOf(call), ConnectionMemory.UNLIMITED))
                 .withAllowance(recipient == null ? Forwarder.grantOf(headers) : new ResponseSlot(recipient, 1))
                 .withAnyReplica(AnyReplica.isAccepted(call.getMethodDescriptor(), headers));
     }

@@ -34,6 +34,8 @@ final class TopicFollow implements LogFollower.ResponseSource {
     private static final com.google.protobuf.Duration WAIT = Durations.fromSeconds(20);
     private static final int BYTES_MAX = 256 << 10;
     private static final int BYTES_MIN = 16 << 10;
+
+    private static final int WAITING_READ_BYTES = 2_700;
     /** Of events that are sent at once. The records that are left are read again. */
     private static final int EVENT_BYTES_MAX = 1 << 20;
 
@@ -77,7 +79,12 @@ final class TopicFollow implements LogFollower.ResponseSource {
         this.stream = stream;
         this.inOrder = MoreExecutors.newSequentialExecutor(gateway.executor());
         this.follower = new LogFollower(
-                Positions.PARTITIONS_MAX, stream::isReady, this::end, inOrder, Timer.of(gateway.timer()));
+                Positions.PARTITIONS_MAX,
+                context.connection(),
+                stream::isReady,
+                this::end,
+                inOrder,
+                Timer.of(gateway.timer()));
     }
 
     /** @throws Refusal if these are too many partitions for one client */
@@ -123,6 +130,11 @@ final class TopicFollow implements LogFollower.ResponseSource {
         } catch (Refusal tooMany) {
             end(tooMany);
         }
+    }
+
+    @Override
+    public int partitionBytes() {
+        return WAITING_READ_BYTES;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.IntactReplicas;
+import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.response.ReadAllowance;
@@ -35,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogFollower {
     private static final long RETRY_MS_MIN = 500;
+    private static final int PARTITION_BYTES = 650;
 
     private final int readsMax;
+    private final ConnectionMemory.Account memory;
     private final BooleanSupplier isReady;
     private final Consumer<Refusal> onFailure;
     private final Executor inOrder;
@@ -66,6 +69,11 @@ public final class LogFollower {
 
         /** Says that the log has deleted records before the client got them. {@link #next} is past them already. */
         void sendDeleted(int partition, long fromOffset, long untilOffset);
+
+        /** About the heap for following one partition. */
+        default int partitionBytes() {
+            return PARTITION_BYTES;
+        }
     }
 
     /**
@@ -138,35 +146,56 @@ public final class LogFollower {
 
     /**
      * @param readsMax reads in progress at once
+     * @param memory counts the partitions until {@link #stop}
      * @param isReady whether the client takes more; call {@link #resume} when it becomes true
      * @param onFailure gets the reason why following cannot continue, once
      */
     public LogFollower(
-            int readsMax, BooleanSupplier isReady, Consumer<Refusal> onFailure, Executor inOrder, Timer timer) {
+            int readsMax,
+            ConnectionMemory.Account memory,
+            BooleanSupplier isReady,
+            Consumer<Refusal> onFailure,
+            Executor inOrder,
+            Timer timer) {
         this.readsMax = readsMax;
+        this.memory = memory;
         this.isReady = isReady;
         this.onFailure = onFailure;
         this.inOrder = inOrder;
         this.timer = timer;
     }
 
-    /** Follows a partition from the next {@link #resume} on, unless it does so already. */
+    /** Follows a partition from the next {@link #resume} on, unless it does so already. Without memory for it, following fails. */
     public void add(Source source, int partition) {
         Partition added = new Partition(source, partition);
-        if (followed.add(added)) {
-            due.add(added);
+        if (isStopped || followed.contains(added)) {
+            return;
         }
+        try {
+            memory.take(source.partitionBytes());
+        } catch (Refusal noMemory) {
+            end(noMemory);
+            return;
+        }
+        followed.add(added);
+        due.add(added);
     }
 
     /** Stops following a topic for good. */
     public void remove(Source source) {
+        int before = followed.size();
         followed.removeIf(partition -> partition.source == source);
+        memory.release((long) (before - followed.size()) * source.partitionBytes());
         due.removeIf(partition -> partition.source == source);
         behindParent.removeIf(partition -> partition.source == source);
     }
 
     public void stop() {
         isStopped = true;
+        memory.release(followed.stream()
+                .mapToLong(partition -> partition.source.partitionBytes())
+                .sum());
+        followed.clear();
     }
 
     /** Reads what is due. Call it also when the parents of partitions may have changed. */

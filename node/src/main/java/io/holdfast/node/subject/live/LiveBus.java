@@ -2,6 +2,7 @@ package io.holdfast.node.subject.live;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import com.google.common.base.CharMatcher;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LiveBus {
     public static final int GROUP_BYTES_MAX = 256;
+
+    private static final int SUBSCRIPTION_BYTES = 550;
+    private static final int GROUP_MEMBER_BYTES = 150;
 
     final LivePeers peers;
 
@@ -42,7 +46,7 @@ public final class LiveBus {
         budget = new BacklogBudget(limits, memory.share(MemoryUse.LIVE), metrics.droppedSlow, settings.nanos());
         announcements = new InterestAnnouncements(settings.exactInterestsMax());
         peers = new LivePeers(announcements, memory.share(MemoryUse.LINKS), settings, metrics.droppedBetweenNodes);
-        dispatcher = new LiveDispatcher(peers, metrics);
+        dispatcher = new LiveDispatcher(peers, metrics, memory.share(MemoryUse.CONNECTIONS));
         registry.register("holdfast.live.linked.nodes", (Gauge<Long>) peers::linked);
         registry.register("holdfast.live.subscriptions", (Gauge<Integer>) subscriptions::get);
         registry.register("holdfast.live.pending.bytes", (Gauge<Long>) budget::usedBytes);
@@ -74,6 +78,17 @@ public final class LiveBus {
         LiveSubscription subscription = new LiveSubscription(this, interest, announcements.add(interest), receiver);
         dispatcher.add(subscription);
         return subscription;
+    }
+
+    /** About the heap of a subscription. Its copy on another node needs less. */
+    public static int heapBytes(SubjectFilter filter, @Nullable String group) {
+        return SUBSCRIPTION_BYTES
+                + heapBytes(filter.toString())
+                + (group == null ? 0 : GROUP_MEMBER_BYTES + heapBytes(group));
+    }
+
+    private static int heapBytes(String text) {
+        return CharMatcher.ascii().matchesAllOf(text) ? text.length() : 2 * text.length();
     }
 
     private static void checkGroup(String group) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.subject.live;
 
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.subject.live.ForwardedMessage.Kind;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
 import io.holdfast.record.LogRecord;
@@ -31,16 +32,20 @@ final class LiveDispatcher {
 
     private final LivePeers peers;
     private final LiveMetrics metrics;
+    private final MemoryShare copies;
     /** For each request of which a copy has returned, the copies that have not. Guarded by itself. */
     private final Map<Long, Integer> returning = new LinkedHashMap<>();
 
-    LiveDispatcher(LivePeers peers, LiveMetrics metrics) {
+    /** @param copies counts the interests of other nodes */
+    LiveDispatcher(LivePeers peers, LiveMetrics metrics, MemoryShare copies) {
+        this.copies = copies;
         this.peers = peers;
         this.metrics = metrics;
     }
 
     void add(LiveTarget target) {
         targets.add(target);
+        copies.take(copyBytes(target));
         Interest interest = target.interest;
         if (interest.wantsLogs()) {
             logListeners.forEach(listener -> listener.wanted(interest.filter(), interest.coversNames()));
@@ -49,6 +54,14 @@ final class LiveDispatcher {
 
     void remove(LiveTarget target) {
         targets.remove(target);
+        copies.release(copyBytes(target));
+    }
+
+    /** A subscription of this node counts for its connection. */
+    private static int copyBytes(LiveTarget target) {
+        return target instanceof PeerInterest
+                ? LiveBus.heapBytes(target.interest.filter(), target.interest.group())
+                : 0;
     }
 
     boolean publish(LiveMessage message, @Nullable Object sender, boolean isTaken) {

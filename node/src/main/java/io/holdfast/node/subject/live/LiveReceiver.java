@@ -28,4 +28,9 @@ public interface LiveReceiver {
     default @Nullable SubscriberBacklog backlog() {
         return null;
     }
+
+    /** The heap that it keeps for each of its subscriptions, beyond a few small objects. */
+    default int heapBytes() {
+        return 0;
+    }
 }

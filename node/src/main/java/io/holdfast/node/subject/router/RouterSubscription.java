@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A live subscription of a session. Any thread. */
 public final class RouterSubscription implements AutoCloseable {
+    final int heapBytes;
+
     private final SessionSubscriptions session;
     private final LiveSubscription live;
     private final @Nullable GuardedReceiver guarded;
@@ -18,11 +20,13 @@ public final class RouterSubscription implements AutoCloseable {
             SessionSubscriptions session,
             LiveSubscription live,
             @Nullable GuardedReceiver guarded,
-            Consumer<Refusal> onEnded) {
+            Consumer<Refusal> onEnded,
+            int heapBytes) {
         this.session = session;
         this.live = live;
         this.guarded = guarded;
         this.onEnded = onEnded;
+        this.heapBytes = heapBytes;
     }
 
     public SubjectFilter filter() {

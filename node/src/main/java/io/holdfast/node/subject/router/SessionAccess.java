@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
@@ -36,6 +37,10 @@ final class SessionAccess {
         this.access = access;
         this.contexts = contexts;
         this.periods = periods;
+    }
+
+    ConnectionMemory.Account connection() {
+        return contexts.get().connection();
     }
 
     /** @throws Refusal if the caller may not publish to the subject, or to its home by name */

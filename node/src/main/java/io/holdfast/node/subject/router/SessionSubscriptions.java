@@ -2,7 +2,9 @@ package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.OpenCall;
+import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveReceiver;
+import io.holdfast.node.subject.live.LiveSubscription;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.HashSet;
@@ -46,18 +48,33 @@ final class SessionSubscriptions implements OpenCall {
         if (counts) {
             checkRoom();
         }
-        RouterSubscription subscription = new RouterSubscription(
-                this,
-                router.bus.subscribe(filter, group, wantsLogs, guarded == null ? receiver : guarded),
-                guarded,
-                onEnded);
+        int bytes = LiveBus.heapBytes(filter, group) + receiver.heapBytes();
+        takeMemory(bytes);
+        LiveSubscription live;
+        try {
+            live = router.bus.subscribe(filter, group, wantsLogs, guarded == null ? receiver : guarded);
+        } catch (Refusal refusal) {
+            access.connection().release(bytes);
+            throw refusal;
+        }
+        RouterSubscription subscription = new RouterSubscription(this, live, guarded, onEnded, bytes);
         if (!register(subscription, counts)) {
+            access.connection().release(bytes);
             subscription.close();
         } else if (guarded != null && users != users()) {
             // The check after that change may have missed the subscription.
             router.node.executor().execute(() -> check(subscription));
         }
         return subscription;
+    }
+
+    /** Each protocol has an error for too many subscriptions. */
+    private void takeMemory(int bytes) {
+        try {
+            access.connection().take(bytes);
+        } catch (Refusal noMemory) {
+            throw Refusal.of(ErrorReason.ERROR_REASON_QUOTA_EXCEEDED, noMemory.message());
+        }
     }
 
     private Object users() {
@@ -88,7 +105,11 @@ final class SessionSubscriptions implements OpenCall {
     /** Returns false if it had ended before. */
     synchronized boolean remove(RouterSubscription subscription) {
         uncounted.remove(subscription);
-        return open.remove(subscription);
+        boolean wasOpen = open.remove(subscription);
+        if (wasOpen) {
+            access.connection().release(subscription.heapBytes);
+        }
+        return wasOpen;
     }
 
     @Override

@@ -73,6 +73,7 @@ final class StoredSubscriptionReader implements HomeOrder.Subscriber {
         this.order = new HomeOrder(this, inOrder, Timer.of(shared.node().timer()));
         this.follower = new LogFollower(
                 READS_MAX,
+                responses.context().connection(),
                 responses::isReady,
                 onFailure,
                 inOrder,

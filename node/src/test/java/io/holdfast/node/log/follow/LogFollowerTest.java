@@ -3,7 +3,9 @@ package io.holdfast.node.log.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.log.IntactReplicas;
+import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadResponse;
@@ -28,13 +30,19 @@ class LogFollowerTest implements LogFollower.ResponseSource {
     private final Map<Integer, LogFollower.Parent> parents = new HashMap<>();
     private final List<Integer> sent = new ArrayList<>();
     private final Deque<Runnable> steps = new ArrayDeque<>();
+    private final MemoryShare share = MemoryShare.of(4 << 20);
     private boolean isReady = true;
     private int reads;
     private final Deque<Refusal> refusals = new ArrayDeque<>();
     private final List<Refusal> failures = new ArrayList<>();
 
-    private final LogFollower follower =
-            new LogFollower(READS_MAX, () -> isReady, failures::add, steps::add, (task, nanos) -> steps.add(task));
+    private final LogFollower follower = new LogFollower(
+            READS_MAX,
+            new ConnectionMemory(share).port(1, 1, 0, false).accept(),
+            () -> isReady,
+            failures::add,
+            steps::add,
+            (task, nanos) -> steps.add(task));
 
     private void add(int partition, long records) {
         next.put(partition, 0L);
@@ -47,6 +55,20 @@ class LogFollowerTest implements LogFollower.ResponseSource {
         while (!steps.isEmpty()) {
             steps.remove().run();
         }
+    }
+
+    @Test
+    void shouldCountItsPartitionsAndFailWithoutMemoryForThem() {
+        add(0, 1);
+        assertThat(share.used()).isPositive();
+        follower.remove(this);
+        assertThat(share.used()).isZero();
+
+        IntStream.range(0, 4_000).forEach(partition -> add(partition, 1));
+        follower.stop();
+
+        assertThat(failures).hasSize(1);
+        assertThat(share.used()).isZero();
     }
 
     @Test

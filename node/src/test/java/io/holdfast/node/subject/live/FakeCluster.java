@@ -3,6 +3,7 @@ package io.holdfast.node.subject.live;
 import static java.util.Objects.requireNonNull;
 
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.internal.v1.LinkBatch;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.config.LiveLimits;
@@ -21,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 final class FakeCluster {
     static final LiveLimits LIMITS = new LiveLimits(200_000, 64 << 20, 128 << 20);
 
+    final List<MemoryBudget> budgets = new ArrayList<>();
+
     private final List<LiveBus> buses = new ArrayList<>();
     private final List<MetricRegistry> registries = new ArrayList<>();
     private final Map<List<Integer>, LivePeer> peers = new HashMap<>();
@@ -36,9 +39,10 @@ final class FakeCluster {
     FakeCluster(int nodes, int exactInterestsMax) {
         for (int node = 0; node < nodes; node++) {
             registries.add(new MetricRegistry());
+            budgets.add(TestMemory.ofDefaultNode());
             buses.add(new LiveBus(
                     LIMITS,
-                    TestMemory.ofDefaultNode(),
+                    budgets.get(node),
                     registries.get(node),
                     new LiveSettings(exactInterestsMax, Duration.ofHours(1), () -> nanos)));
             for (int other = 0; other < node; other++) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Strings;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.internal.v1.InterestChange;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
 import io.holdfast.record.LogRecord;
@@ -37,6 +39,20 @@ class LinkedBusesTest {
     private void publish(int count, String subject) {
         IntStream.range(0, count).forEach(i -> here.publish(message(subject, "" + i), null));
         cluster.settle();
+    }
+
+    @Test
+    void shouldCountTheCopyOfASubscriptionOfAnotherNode() {
+        FakeCluster two = new FakeCluster(2);
+        MemoryShare copies = two.budgets.get(1).share(MemoryUse.CONNECTIONS);
+        Inbox inbox = new Inbox(two.bus(0), "a".repeat(500));
+        two.settle();
+        assertThat(copies.used()).isGreaterThan(500);
+
+        inbox.subscription.close();
+        two.settle();
+
+        assertThat(copies.used()).isZero();
     }
 
     @Test

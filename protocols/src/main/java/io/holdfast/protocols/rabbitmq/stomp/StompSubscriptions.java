@@ -108,11 +108,16 @@ final class StompSubscriptions {
         if (peer.answers().isEnding()) {
             return StompReplyQueue.DONE;
         }
-        peer.connection().socket().takeMemory(SUBSCRIPTION_BYTES);
+        peer.connection().socket().takeMemory(heapBytes(asked));
         StompSubscription subscription = new StompSubscription(peer, asked, queue, this::ended);
         byKey.put(asked.key(), subscription);
         peer.metrics().consumers().inc();
         return subscription.start();
+    }
+
+    private static int heapBytes(SubscribeHeaders asked) {
+        return SUBSCRIPTION_BYTES
+                + 2 * (asked.key().length() + asked.destination().text().length());
     }
 
     /** The name of the queue that a {@code /temp-queue/} stands for; null if the connection has not used it yet. */
@@ -171,7 +176,7 @@ final class StompSubscriptions {
         queues.forget(subscription.queue);
         boolean wasActive = byKey.remove(subscription.asked.key(), subscription);
         if (wasActive) {
-            peer.connection().socket().releaseMemory(SUBSCRIPTION_BYTES);
+            peer.connection().socket().releaseMemory(heapBytes(subscription.asked));
             peer.metrics().consumers().dec();
         }
         return wasActive;

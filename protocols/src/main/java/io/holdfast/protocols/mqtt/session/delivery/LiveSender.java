@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends an MQTT session the messages that it gets at most once. It runs on the threads of their publishers. */
 final class LiveSender {
+    /** About what the session keeps for a filter, without its name. */
+    private static final int FILTER_BYTES = 450;
+
+    private static final int SHARED_FILTER_BYTES = 6 << 10;
+
     private final SessionConnection client;
     private final SubscriptionTable table;
     private final Predicate<LiveMessage> comesFromLog;
@@ -130,6 +135,12 @@ final class LiveSender {
             return subscribed.isShared()
                     ? subscribed.members.stream().anyMatch(member -> member.follows(message))
                     : match.readsLogs() && comesFromLog.test(message);
+        }
+
+        @Override
+        public int heapBytes() {
+            return (subscribed.isShared() ? SHARED_FILTER_BYTES : FILTER_BYTES)
+                    + 2 * subscribed.name().length();
         }
 
         @Override

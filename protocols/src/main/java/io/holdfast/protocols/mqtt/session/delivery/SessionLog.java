@@ -87,6 +87,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
         order = new HomeOrder(this, client.thread(), resources.logs().timer());
         follower = new LogFollower(
                 READS_MAX,
+                client.context().connection(),
                 () -> isWanted,
                 client::fail,
                 client.thread(),

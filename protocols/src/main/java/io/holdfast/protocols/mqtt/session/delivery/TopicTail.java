@@ -5,6 +5,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.follow.HomeReads;
 import io.holdfast.node.log.follow.LogFollower;
+import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.v1.StoredRecord;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +75,13 @@ final class TopicTail implements LogFollower.Source {
                         (ends, failure) -> {
                             isLookingUp = false;
                             if (failure == null && !isClosed) {
-                                follower = new LogFollower(READS_MAX, () -> true, why -> stop(), inOrder, logs.timer());
+                                follower = new LogFollower(
+                                        READS_MAX,
+                                        ConnectionMemory.UNLIMITED,
+                                        () -> true,
+                                        why -> stop(),
+                                        inOrder,
+                                        logs.timer());
                                 addPartitions(follower, ends);
                             }
                         },
