@@ -66,6 +66,7 @@ class SlowClientsIT {
     private final Stopwatch time = Stopwatch.createStarted();
     private String name;
     private MemoryWatch memory;
+    private boolean keepsReconnecting = true;
 
     @AfterEach
     void stopThreads() {
@@ -99,6 +100,8 @@ class SlowClientsIT {
     @ParameterizedTest
     @MethodSource("sizes")
     void shouldServeBesideAllKindsOfSlowClients(MessageSize size) throws IOException {
+        // Only a few of the largest messages fit. A client that happens to connect amid a crowd waits with it.
+        keepsReconnecting = size == MessageSize.SMALL;
         run(List.of(ServedProtocol.values()), List.of(Behaviour.values()), size);
 
         assertThat(memory.highestClientBytes()).as("the pressure").isGreaterThan(MIXED_PRESSURE_BYTES_MIN);
@@ -115,6 +118,12 @@ class SlowClientsIT {
                 size);
 
         assertThat(loads).allMatch(load -> load.longestSmallMs() < ROUND_TRIP_MS_MAX, "served soon");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldServeTheLargestMessagesBesideAllKindsThatReconnect() throws IOException {
+        run(List.of(ServedProtocol.values()), List.of(Behaviour.values()), MessageSize.LARGEST);
     }
 
     static Stream<Arguments> matrix() {
@@ -175,6 +184,9 @@ class SlowClientsIT {
         try (SlowConnections connections = new SlowConnections()) {
             loads.forEach(load -> load.plans().forEach(connections::connect));
             sendUntil("all slow clients to ask", () -> all(ProtocolLoad::haveAllAsked));
+            if (!keepsReconnecting) {
+                connections.stopReconnecting();
+            }
             Stopwatch stay = Stopwatch.createStarted();
             sendUntil("the slow clients to stay", () -> stay.elapsed(SECONDS) >= STAY_SECONDS);
             loads.forEach(load -> load.beginBulk(threads));

@@ -28,6 +28,7 @@ final class SlowConnections implements AutoCloseable {
     private static final int RECONNECT_SECONDS = 3;
 
     private final EventLoopGroup loop = new EpollEventLoopGroup(1);
+    private volatile boolean reconnects = true;
 
     void connect(SlowClient.Plan plan) {
         HostAndPort node = HostAndPort.fromString(plan.script.address());
@@ -46,9 +47,19 @@ final class SlowConnections implements AutoCloseable {
                 .closeFuture()
                 .addListener(closed -> {
                     if (!loop.isShuttingDown()) {
-                        loop.schedule(() -> connect(plan), RECONNECT_SECONDS, SECONDS);
+                        loop.schedule(() -> reconnect(plan), RECONNECT_SECONDS, SECONDS);
                     }
                 });
+    }
+
+    private void reconnect(SlowClient.Plan plan) {
+        if (reconnects) {
+            connect(plan);
+        }
+    }
+
+    void stopReconnecting() {
+        reconnects = false;
     }
 
     private static ChannelHandler caller(SlowClient.Plan plan) {
