@@ -49,7 +49,12 @@ public final class ConsoleReport implements TestExecutionListener {
         if (isOuterClass(test)) {
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             console.printf(
-                    Locale.ROOT, "%-6s %4d passed %6.1f s  %s%n", hasFailed ? "FAILED" : "ok", passed, seconds, className);
+                    Locale.ROOT,
+                    "%-6s %4d passed %6.1f s  %s%n",
+                    hasFailed ? "FAILED" : "ok",
+                    passed,
+                    seconds,
+                    className);
         }
     }
 
