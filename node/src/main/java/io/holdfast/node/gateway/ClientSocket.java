@@ -14,8 +14,8 @@ import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.UploadMemory;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.holdfast.node.request.UserConnections;
-import io.holdfast.node.response.ResponseAccount;
 import io.holdfast.node.response.ResponseBudget;
+import io.holdfast.node.response.ResponseRecipient;
 import io.holdfast.node.response.ResponseSink;
 import io.holdfast.node.response.ResponseSlot;
 import io.holdfast.node.server.BoundedServerChannel;
@@ -34,8 +34,8 @@ public final class ClientSocket {
     private static final int SMALL_READ_BYTES = 16 << 10;
 
     private final Channel channel;
-    private final SocketSink outlet;
-    private final ResponseAccount recipient;
+    private final SocketSink sink;
+    private final ResponseRecipient recipient;
     private final Supplier<PendingResponse> jsonResponse = Suppliers.memoize(this::newJsonResponse);
     private final UserConnections.Connection counted;
     private final InboundMemory memory;
@@ -45,8 +45,8 @@ public final class ClientSocket {
 
     public ClientSocket(Channel channel, UserConnections users, InboundMemory memory, ResponseBudget responses) {
         this.channel = channel;
-        this.outlet = new SocketSink(channel);
-        channel.pipeline().addFirst(outlet);
+        this.sink = new SocketSink(channel);
+        channel.pipeline().addFirst(sink);
         this.counted = users.opened();
         int port = channel.localAddress() instanceof InetSocketAddress own ? own.getPort() : 0;
         this.recipient = responses.recipient(() -> port + "/" + lastUser().name());
@@ -80,15 +80,15 @@ public final class ClientSocket {
 
     /** How many bytes the kernel has taken. On the event loop. */
     public long sentBytes() {
-        return outlet.measure();
+        return sink.measure();
     }
 
-    ResponseAccount recipient() {
+    ResponseRecipient recipient() {
         return recipient;
     }
 
-    public ResponseSink outlet() {
-        return outlet;
+    public ResponseSink sink() {
+        return sink;
     }
 
     /** The address of the client, without its port. */

@@ -11,7 +11,7 @@ public record ConsumerConnections(MemoryShare unsettled) {
         // In a later task, because the gateway may be in the middle of a frame.
         return new ConsumerConnection(
                 socket.recipient(),
-                socket.outlet(),
+                socket.sink(),
                 () -> CompletableFuture.completedFuture(output)
                         .thenComposeAsync(OutgoingBytes::whenWritten, output::onLoop),
                 unsettled);

@@ -51,7 +51,7 @@ public final class PendingResponse {
     public void holdUntil(ChannelFuture written, long bytes) {
         Reservation memory = slot.take(bytes);
         if (memory != null) {
-            memory.sending(socket.outlet());
+            memory.sending(socket.sink());
             written.addListener(done -> memory.close());
         }
     }
@@ -61,7 +61,7 @@ public final class PendingResponse {
         Reservation memory = slot.take(bytes);
         slot.close();
         if (memory != null) {
-            memory.sending(socket.outlet());
+            memory.sending(socket.sink());
             CompletableFuture.anyOf(sent, socket.closed()).thenRun(memory::close);
         }
     }

@@ -2,7 +2,7 @@ package io.holdfast.node.message;
 
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.response.Reservation;
-import io.holdfast.node.response.ResponseAccount;
+import io.holdfast.node.response.ResponseRecipient;
 import io.holdfast.node.response.ResponseSink;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,8 +20,8 @@ public final class ConsumerConnection {
     private static final int UNSETTLED_MAX_WHEN_SHORT = 100;
     private static final int UNSETTLED_MAX_WHEN_FULL = 10;
 
-    private final ResponseAccount recipient;
-    private final ResponseSink outlet;
+    private final ResponseRecipient recipient;
+    private final ResponseSink sink;
     private final Supplier<CompletableFuture<?>> written;
     private final MemoryShare unsettledMemory;
     private final Credit credit = new Credit(this::unsettledMax);
@@ -30,22 +30,22 @@ public final class ConsumerConnection {
 
     /** @param written see {@link #whenWritten} */
     public ConsumerConnection(
-            ResponseAccount recipient,
-            ResponseSink outlet,
+            ResponseRecipient recipient,
+            ResponseSink sink,
             Supplier<CompletableFuture<?>> written,
             MemoryShare unsettledMemory) {
         this.recipient = recipient;
-        this.outlet = outlet;
+        this.sink = sink;
         this.written = written;
         this.unsettledMemory = unsettledMemory;
     }
 
-    public ResponseAccount recipient() {
+    public ResponseRecipient recipient() {
         return recipient;
     }
 
-    public ResponseSink outlet() {
-        return outlet;
+    public ResponseSink sink() {
+        return sink;
     }
 
     /** Completes when the socket has taken all that the gateway has encoded so far, or has closed. */
@@ -83,7 +83,7 @@ public final class ConsumerConnection {
         }
         unsentBytes.addAndGet(bytes);
         Reservation own = memory.split(bytes, recipient);
-        own.sending(outlet);
+        own.sending(sink);
         return () -> whenWritten().thenRun(() -> {
             own.close();
             unsentBytes.addAndGet(-bytes);

@@ -43,11 +43,11 @@ public final class QuorumQueues {
     }
 
     /** A quorum queue has no exclusive consumers. */
-    public static ConsumerOptions effective(ConsumerOptions terms, String queue) {
-        if (terms.isExclusive()) {
+    public static ConsumerOptions effective(ConsumerOptions options, String queue) {
+        if (options.isExclusive()) {
             IgnoredArguments.log("exclusive", "a consumer of quorum queue", queue);
         }
-        return new ConsumerOptions(terms.name(), false, terms.priority(), terms.credits());
+        return new ConsumerOptions(options.name(), false, options.priority(), options.credits());
     }
 
     /** @param deliveries this one included. The header counts only the earlier ones, and the first delivery has none */

@@ -33,7 +33,7 @@ final class MemoryWaiters {
     private int turn;
 
     record Waiter(
-            ResponseAccount recipient,
+            ResponseRecipient recipient,
             SizeClass.Account account,
             long bytes,
             long sinceNanos,

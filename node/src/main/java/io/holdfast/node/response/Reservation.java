@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The memory of one response, from before its records are read until the socket has taken it. Any thread. */
 public final class Reservation implements AutoCloseable {
-    private final ResponseAccount recipient;
+    private final ResponseRecipient recipient;
     private final ResponseBudget budget;
 
     // Changed under the lock of the budget.
@@ -14,19 +14,19 @@ public final class Reservation implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    Reservation(ResponseAccount recipient) {
+    Reservation(ResponseRecipient recipient) {
         this.recipient = recipient;
         this.budget = recipient.budget;
     }
 
     /** Under the lock of the budget. The share has granted the bytes. */
-    Reservation(ResponseAccount recipient, SizeClass.Account account, long bytes) {
+    Reservation(ResponseRecipient recipient, SizeClass.Account account, long bytes) {
         this(recipient);
         this.account = account;
         add(account, bytes);
     }
 
-    public ResponseAccount recipient() {
+    public ResponseRecipient recipient() {
         return recipient;
     }
 
@@ -73,7 +73,7 @@ public final class Reservation implements AutoCloseable {
     }
 
     /** Moves bytes to a new reservation. What this one lacks is counted in addition. */
-    public Reservation split(long partBytes, ResponseAccount to) {
+    public Reservation split(long partBytes, ResponseRecipient to) {
         synchronized (budget) {
             SizeClass.Account in = account;
             if (in == null) {
@@ -88,11 +88,11 @@ public final class Reservation implements AutoCloseable {
     }
 
     /** Says that the response waits only for its client, who is evicted if it does not read while others need the memory. */
-    public void sending(ResponseSink outlet) {
+    public void sending(ResponseSink sink) {
         synchronized (budget) {
             SizeClass.Account in = account;
             if (in != null && transfer == null && !isClosed) {
-                transfer = budget.began(this, in.sizeClass(), outlet);
+                transfer = budget.began(this, in.sizeClass(), sink);
             }
         }
     }

@@ -59,11 +59,11 @@ public final class ResponseBudget {
     }
 
     /** @param owner names the port and the user, which together cannot take all memory. Must not take a lock */
-    public ResponseAccount recipient(Supplier<String> owner) {
-        return new ResponseAccount(this, owner);
+    public ResponseRecipient recipient(Supplier<String> owner) {
+        return new ResponseRecipient(this, owner);
     }
 
-    synchronized @Nullable Reservation tryReserve(ResponseAccount recipient, long bytesMin, long bytesMax) {
+    synchronized @Nullable Reservation tryReserve(ResponseRecipient recipient, long bytesMin, long bytesMax) {
         long least = least(bytesMin, bytesMax);
         SizeClass own = classOf(least);
         SizeClass best = own;
@@ -97,7 +97,7 @@ public final class ResponseBudget {
         return classes.get(index);
     }
 
-    synchronized CompletableFuture<Reservation> reserve(ResponseAccount recipient, long bytesMin, long bytesMax) {
+    synchronized CompletableFuture<Reservation> reserve(ResponseRecipient recipient, long bytesMin, long bytesMax) {
         Reservation atOnce = tryReserve(recipient, bytesMin, bytesMax);
         if (atOnce != null) {
             return CompletableFuture.completedFuture(atOnce);
@@ -147,8 +147,8 @@ public final class ResponseBudget {
         }));
     }
 
-    ResponseProgress began(Reservation reservation, SizeClass sizeClass, ResponseSink outlet) {
-        ResponseProgress transfer = new ResponseProgress(reservation, sizeClass, outlet, timer.nanoTime());
+    ResponseProgress began(Reservation reservation, SizeClass sizeClass, ResponseSink sink) {
+        ResponseProgress transfer = new ResponseProgress(reservation, sizeClass, sink, timer.nanoTime());
         transfers.add(transfer);
         checkLater();
         return transfer;
@@ -212,7 +212,7 @@ public final class ResponseBudget {
         for (ResponseProgress transfer : slow) {
             if (freed < wanted && transfer.isStalled(now)) {
                 freed += transfer.reservation.bytes();
-                transfer.outlet.evict();
+                transfer.sink.evict();
             }
         }
         wanted = awaitedBytes(sizeClass, false, now);
@@ -227,7 +227,7 @@ public final class ResponseBudget {
                 transfer.reservation.detachFromOwner();
             } else {
                 freed += bytes;
-                transfer.outlet.evict();
+                transfer.sink.evict();
             }
         }
     }

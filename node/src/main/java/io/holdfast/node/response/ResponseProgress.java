@@ -14,7 +14,7 @@ final class ResponseProgress {
 
     final Reservation reservation;
     final SizeClass sizeClass;
-    final ResponseSink outlet;
+    final ResponseSink sink;
     final long beganNanos;
 
     private int measurements;
@@ -23,15 +23,15 @@ final class ResponseProgress {
     private long sentBytes;
     private long progressNanos;
 
-    ResponseProgress(Reservation reservation, SizeClass sizeClass, ResponseSink outlet, long nowNanos) {
+    ResponseProgress(Reservation reservation, SizeClass sizeClass, ResponseSink sink, long nowNanos) {
         this.reservation = reservation;
         this.sizeClass = sizeClass;
-        this.outlet = outlet;
+        this.sink = sink;
         this.beganNanos = nowNanos;
     }
 
     void measure(long nowNanos) {
-        long sent = outlet.sentBytes();
+        long sent = sink.sentBytes();
         boolean isFirst = measurements++ < 2; // an outlet may answer as of the call before
         if (isFirst) {
             firstNanos = nowNanos;

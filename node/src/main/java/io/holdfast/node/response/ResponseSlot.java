@@ -17,18 +17,18 @@ public final class ResponseSlot implements ReadAllowance {
     /** The heap for the objects of a decoded record. */
     private static final int RECORD_OBJECT_BYTES = 256;
 
-    private final ResponseAccount recipient;
+    private final ResponseRecipient recipient;
     private final int copies;
     private final ResponseSlot call;
     private final Reservation held;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** @param copies how many bytes the transport needs for each byte of a record, while it converts the response */
-    public ResponseSlot(ResponseAccount recipient, int copies) {
+    public ResponseSlot(ResponseRecipient recipient, int copies) {
         this(recipient, copies, null);
     }
 
-    private ResponseSlot(ResponseAccount recipient, int copies, @Nullable ResponseSlot call) {
+    private ResponseSlot(ResponseRecipient recipient, int copies, @Nullable ResponseSlot call) {
         this.recipient = recipient;
         this.copies = copies;
         this.call = call == null ? this : call;

@@ -56,11 +56,11 @@ final class SizeClass {
         return Math.min(capacity(), heldBytes + share.available());
     }
 
-    Account account(ResponseAccount recipient) {
+    Account account(ResponseRecipient recipient) {
         return new Account(this, recipient.currentOwner(), isDemoted(recipient));
     }
 
-    private boolean isDemoted(ResponseAccount recipient) {
+    private boolean isDemoted(ResponseRecipient recipient) {
         return recipient.isSlow || recipient.heldBytes > capacity() / 4;
     }
 
@@ -75,7 +75,7 @@ final class SizeClass {
 
     /** Null if the limits forbid it, or if it is the turn of a waiter. */
     @Nullable
-    Reservation tryReserve(ResponseAccount recipient, long bytes) {
+    Reservation tryReserve(ResponseRecipient recipient, long bytes) {
         Account account = account(recipient);
         return isWithinLimits(account) && nextAccount() == null ? tryGrant(recipient, account, bytes) : null;
     }
@@ -90,7 +90,7 @@ final class SizeClass {
         return heldByOwner.getOrDefault(account.owner, 0L);
     }
 
-    private @Nullable Reservation tryGrant(ResponseAccount recipient, Account account, long bytes) {
+    private @Nullable Reservation tryGrant(ResponseRecipient recipient, Account account, long bytes) {
         // The other classes may hold more than the share's guarantee. This one still gets its part of it.
         long guaranteed = share.guaranteedBytes() / 8 * eighths;
         if (heldBytes <= guaranteed / 2 || heldBytes + bytes <= guaranteed) {

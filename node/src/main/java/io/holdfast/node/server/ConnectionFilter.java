@@ -7,8 +7,8 @@ import io.grpc.ServerTransportFilter;
 import io.holdfast.node.request.ConnectionMemory.Account;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.request.UserConnections.Connection;
-import io.holdfast.node.response.ResponseAccount;
 import io.holdfast.node.response.ResponseBudget;
+import io.holdfast.node.response.ResponseRecipient;
 import io.holdfast.node.tls.ResumedSessions;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells {@link UserConnections} when gRPC clients connect and disconnect, and disregards invalid certificates. */
 final class ConnectionFilter extends ServerTransportFilter {
     private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("connection");
-    private static final Attributes.Key<ResponseAccount> RECIPIENT = Attributes.Key.create("recipient");
+    private static final Attributes.Key<ResponseRecipient> RECIPIENT = Attributes.Key.create("recipient");
 
     private static final Attributes.Key<Account> ACCOUNT = Attributes.Key.create("account");
 
@@ -46,7 +46,7 @@ final class ConnectionFilter extends ServerTransportFilter {
     }
 
     /** Null on the port for other nodes. */
-    static @Nullable ResponseAccount recipientOf(ServerCall<?, ?> call) {
+    static @Nullable ResponseRecipient recipientOf(ServerCall<?, ?> call) {
         return call.getAttributes().get(RECIPIENT);
     }
 

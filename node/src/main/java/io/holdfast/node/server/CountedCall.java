@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A client's call whose responses count in the node's memory until they have left. Used by one thread at a time, as each call. */
 final class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final ResponseSlot slot;
-    private final StreamSink outlet = StreamSinks.ofCurrentCall();
+    private final StreamSink sink = StreamSinks.ofCurrentCall();
 
     /** gRPC writes the only response of a call when the call is closed. */
     private int onlyResponseBytes;
@@ -26,7 +26,7 @@ final class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         super(call);
         this.slot = slot;
         if (!hasOneResponse() || onlyReads()) {
-            outlet.allowRepetition();
+            sink.allowRepetition();
         }
     }
 
@@ -81,7 +81,7 @@ final class CountedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void hold(@Nullable Reservation memory) {
         if (memory != null) {
-            outlet.hold(memory);
+            sink.hold(memory);
         }
     }
 }

@@ -28,7 +28,7 @@ import io.holdfast.node.request.GrpcDialect;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UserConnections.Connection;
-import io.holdfast.node.response.ResponseAccount;
+import io.holdfast.node.response.ResponseRecipient;
 import io.holdfast.node.response.ResponseSlot;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -152,7 +152,7 @@ final class GrpcCalls {
             close(call, dialect.errors().apply(refusal));
             return null;
         }
-        ResponseAccount recipient = ConnectionFilter.recipientOf(call);
+        ResponseRecipient recipient = ConnectionFilter.recipientOf(call);
         return new RequestContext(
                         caller,
                         from,

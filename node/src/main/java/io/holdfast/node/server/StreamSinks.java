@@ -14,7 +14,7 @@ import java.util.Objects;
 
 /** Gives each call of a port its {@link StreamSink}. */
 final class StreamSinks extends ServerStreamTracer.Factory {
-    private static final Context.Key<StreamSink> OF_CALL = Context.key("outlet");
+    private static final Context.Key<StreamSink> OF_CALL = Context.key("sink");
 
     /** gRPC creates the tracers of a call on the event loop, right after Netty has opened its stream. */
     private static final ThreadLocal<StreamSink> OPENED = new ThreadLocal<>();
@@ -30,9 +30,9 @@ final class StreamSinks extends ServerStreamTracer.Factory {
         connection.addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamActive(Http2Stream stream) {
-                StreamSink outlet = new StreamSink(grpc, stream);
-                stream.setProperty(key, outlet);
-                OPENED.set(outlet);
+                StreamSink sink = new StreamSink(grpc, stream);
+                stream.setProperty(key, sink);
+                OPENED.set(sink);
             }
         });
         grpc.decoder()
@@ -41,9 +41,9 @@ final class StreamSinks extends ServerStreamTracer.Factory {
                     public void onWindowUpdateRead(ChannelHandlerContext context, int streamId, int bytes)
                             throws Http2Exception {
                         Http2Stream stream = connection.stream(streamId);
-                        StreamSink outlet = stream == null ? null : stream.getProperty(key);
-                        if (outlet != null) {
-                            outlet.windowOpened(bytes);
+                        StreamSink sink = stream == null ? null : stream.getProperty(key);
+                        if (sink != null) {
+                            sink.windowOpened(bytes);
                         }
                         super.onWindowUpdateRead(context, streamId, bytes);
                     }
@@ -52,12 +52,12 @@ final class StreamSinks extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        StreamSink outlet = OPENED.get();
+        StreamSink sink = OPENED.get();
         OPENED.remove();
         return new ServerStreamTracer() {
             @Override
             public Context filterContext(Context context) {
-                return context.withValue(OF_CALL, outlet);
+                return context.withValue(OF_CALL, sink);
             }
         };
     }

@@ -18,7 +18,7 @@ public abstract class ConsumerChoiceContract {
 
     protected abstract void declare(boolean isSingleActive);
 
-    protected abstract CompletableFuture<QueueConsumer> consume(ConsumerOptions terms, MessageReceiver receiver);
+    protected abstract CompletableFuture<QueueConsumer> consume(ConsumerOptions options, MessageReceiver receiver);
 
     /** The body of each message is its number in the queue. */
     protected abstract void append(int messages);
@@ -99,13 +99,13 @@ public abstract class ConsumerChoiceContract {
         return join(new ConsumerOptions(name, false, priority, List.of(credits)));
     }
 
-    private CompletableFuture<QueueConsumer> join(ConsumerOptions terms) {
-        CompletableFuture<QueueConsumer> started = consume(terms, new MessageReceiver() {
+    private CompletableFuture<QueueConsumer> join(ConsumerOptions options) {
+        CompletableFuture<QueueConsumer> started = consume(options, new MessageReceiver() {
             @Override
             public CompletableFuture<?> receive(List<HeldMessage> messages) {
                 for (HeldMessage held : messages) {
                     deliveries.merge(
-                            Integer.valueOf(held.message().body().toStringUtf8()), terms.name(), String::concat);
+                            Integer.valueOf(held.message().body().toStringUtf8()), options.name(), String::concat);
                 }
                 return CompletableFuture.completedFuture(null);
             }

@@ -32,7 +32,7 @@ class ResponseBudgetTest {
         final long bytesPerSecond;
         boolean isEvicted;
 
-        Reader(ResponseAccount recipient, int bytesMin, long bytesPerSecond) {
+        Reader(ResponseRecipient recipient, int bytesMin, long bytesPerSecond) {
             this.bytesPerSecond = bytesPerSecond;
             granted = recipient.reserve(bytesMin, MIB);
             granted.thenAccept(memory -> memory.sending(this));
@@ -56,7 +56,7 @@ class ResponseBudgetTest {
         }
     }
 
-    private ResponseAccount connection() {
+    private ResponseRecipient connection() {
         return budget.recipient(() -> "ann");
     }
 
@@ -117,7 +117,7 @@ class ResponseBudgetTest {
 
     @Test
     void shouldServeANewConnectionThatBeginsToWaitAmidOldOnes() {
-        List<ResponseAccount> followers =
+        List<ResponseRecipient> followers =
                 Stream.generate(this::connection).limit(1000).toList();
         pass(1);
 
@@ -159,7 +159,7 @@ class ResponseBudgetTest {
 
     @Test
     void shouldKeepAProvenReaderGoingBesideACrowd() {
-        ResponseAccount fast = connection();
+        ResponseRecipient fast = connection();
         new Reader(fast, LARGEST, 0).leave();
         crowd(LARGEST, 0);
 
@@ -201,7 +201,7 @@ class ResponseBudgetTest {
 
     @Test
     void shouldKeepMemoryFromReadersThatAreKnownAsSlow() {
-        List<ResponseAccount> slow =
+        List<ResponseRecipient> slow =
                 Stream.generate(this::connection).limit(200).toList();
         List<Reader> first = slow.stream().map(one -> new Reader(one, 1, 1000)).toList();
         pass(2);
@@ -214,7 +214,7 @@ class ResponseBudgetTest {
 
     @Test
     void shouldLetNeitherOneConnectionNorOneOwnerTakeAll() {
-        ResponseAccount greedy = connection();
+        ResponseRecipient greedy = connection();
         for (int stream = 0; stream < 1000; stream++) {
             greedy.reserve(MIB, MIB);
         }

@@ -119,18 +119,18 @@ public final class Feed {
     // ---- consumers
 
     CompletableFuture<QueueConsumer> consume(
-            QueueName queue, ConsumerOptions terms, MessageReceiver receiver, ConsumerConnection connection) {
+            QueueName queue, ConsumerOptions options, MessageReceiver receiver, ConsumerConnection connection) {
         return call(() -> {
             if (ended != null) {
                 throw ended.apply(queue.name());
             }
             Candidate candidate = Candidate.newBuilder()
                     .setId(registered.version() + 1)
-                    .setPriority(terms.priority())
+                    .setPriority(options.priority())
                     .setSinceMs(WallClock.millis())
                     .build();
             FeedConsumer consumer =
-                    new FeedConsumer(candidate, terms, queue, receiver, connection, serial, this::proceed);
+                    new FeedConsumer(candidate, options, queue, receiver, connection, serial, this::proceed);
             if (!registered.add(consumer)) {
                 throw FeedConsumers.conflict(queue.name());
             }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** One consumer of a feed. It calls its receiver one batch at a time. Only the tasks of the feed use it. */
 final class FeedConsumer {
     final Candidate candidate;
-    final ConsumerOptions terms;
+    final ConsumerOptions options;
     final QueueName queue;
     final long sinceNanos;
     final ConsumerConnection connection;
@@ -46,20 +46,20 @@ final class FeedConsumer {
     /** @param candidate its id is the version of the first attendance that has the consumer */
     FeedConsumer(
             Candidate candidate,
-            ConsumerOptions terms,
+            ConsumerOptions options,
             QueueName queue,
             MessageReceiver receiver,
             ConsumerConnection connection,
             FeedExecutor serial,
             Runnable hasRoomAgain) {
         this.candidate = candidate;
-        this.terms = terms;
+        this.options = options;
         this.queue = queue;
         this.receiver = receiver;
         this.serial = serial;
         this.hasRoomAgain = hasRoomAgain;
         this.connection = connection;
-        credits = Stream.concat(terms.credits().stream(), Stream.of(connection.credit()))
+        credits = Stream.concat(options.credits().stream(), Stream.of(connection.credit()))
                 .toList();
         sinceNanos = serial.nanoTime();
         idleSinceNanos = sinceNanos;

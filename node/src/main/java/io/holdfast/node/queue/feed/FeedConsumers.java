@@ -45,7 +45,7 @@ final class FeedConsumers {
 
     /** Returns false if an exclusive consumer would not be alone. The consumer's id must be the next version. */
     boolean add(FeedConsumer consumer) {
-        boolean isAdded = consumers.add(consumer, consumer.terms.isExclusive(), consumer.terms.priority());
+        boolean isAdded = consumers.add(consumer, consumer.options.isExclusive(), consumer.options.priority());
         version += isAdded ? 1 : 0;
         return isAdded;
     }
@@ -65,7 +65,7 @@ final class FeedConsumers {
                 Attendance.newBuilder().setMember(member).setVersion(version).setConsumers(consumers.size());
         FeedConsumer active = consumers.active();
         if (active != null) {
-            attendance.setCandidate(active.candidate).setExclusive(active.terms.isExclusive());
+            attendance.setCandidate(active.candidate).setExclusive(active.options.isExclusive());
         }
         return attendance.build();
     }

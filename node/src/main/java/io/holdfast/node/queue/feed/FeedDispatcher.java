@@ -5,7 +5,7 @@ import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.message.ConsumerSelector;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.response.Reservation;
-import io.holdfast.node.response.ResponseAccount;
+import io.holdfast.node.response.ResponseRecipient;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -55,7 +55,7 @@ final class FeedDispatcher {
                 for (Credit credit : consumer.credits) {
                     credits.merge(credit, wanted, Integer::sum);
                 }
-                priority = records == 0 ? consumer.terms.priority() : priority;
+                priority = records == 0 ? consumer.options.priority() : priority;
                 records += wanted;
             }
         }
@@ -63,7 +63,7 @@ final class FeedDispatcher {
     }
 
     /** In whose name the next take reserves memory. One slow consumer must not make the others wait. The feed must have a consumer. */
-    ResponseAccount recipient() {
+    ResponseRecipient recipient() {
         for (FeedConsumer consumer : consumers.ready()) {
             if (!consumer.connection.recipient().isSlow()) {
                 return consumer.connection.recipient();

@@ -12,7 +12,7 @@ import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.response.Reservation;
-import io.holdfast.node.response.ResponseAccount;
+import io.holdfast.node.response.ResponseRecipient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -251,7 +251,7 @@ final class LeaderClient {
             memory.cancel();
             return;
         }
-        ResponseAccount recipient = feed.dispatcher.recipient();
+        ResponseRecipient recipient = feed.dispatcher.recipient();
         Reservation granted = hasBacklog
                 ? memory.forReady(recipient, feed.bytesPerTake())
                 : memory.forWait(recipient, feed.bytesPerTake());

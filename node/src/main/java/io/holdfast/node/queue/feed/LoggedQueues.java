@@ -86,13 +86,13 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     }
 
     public CompletableFuture<QueueConsumer> consume(
-            DeclaredQueue queue, ConsumerOptions terms, MessageReceiver receiver, ConsumerConnection connection) {
+            DeclaredQueue queue, ConsumerOptions options, MessageReceiver receiver, ConsumerConnection connection) {
         return FutureFailures.caught(() -> {
             QueueName name = name(queue);
             return feed(queue)
                     .consume(
                             name,
-                            name.hasQuorumRules() ? QuorumQueues.effective(terms, name.name()) : terms,
+                            name.hasQuorumRules() ? QuorumQueues.effective(options, name.name()) : options,
                             receiver,
                             connection);
         });

@@ -3,7 +3,7 @@ package io.holdfast.node.queue.feed;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.response.Reservation;
-import io.holdfast.node.response.ResponseAccount;
+import io.holdfast.node.response.ResponseRecipient;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class TakeMemory {
 
     /** For a take of records that are ready. Null if the caller must ask again after {@code whenGranted}, or call {@link #cancel}. */
     @Nullable
-    Reservation forReady(ResponseAccount recipient, long bytesMax) {
+    Reservation forReady(ResponseRecipient recipient, long bytesMax) {
         if (awaitsAsSlow && !recipient.isSlow() && isWaiting()) {
             cancel();
         }
@@ -53,7 +53,7 @@ final class TakeMemory {
     }
 
     /** For a take that waits at the leader. A busy queue gets memory that nobody else needs. */
-    Reservation forWait(ResponseAccount recipient, long bytesMax) {
+    Reservation forWait(ResponseRecipient recipient, long bytesMax) {
         Reservation spare =
                 expectedBytes > BYTES_MIN ? recipient.tryReserve(1, Math.min(bytesMax, expectedBytes)) : null;
         return spare == null ? recipient.emptyReservation() : spare;

@@ -18,8 +18,8 @@ class LoggedConsumerChoiceTest extends ConsumerChoiceContract {
     }
 
     @Override
-    protected CompletableFuture<QueueConsumer> consume(ConsumerOptions terms, MessageReceiver receiver) {
-        return feed.consume(new QueueName("q", true, false), terms, receiver, new TestSocket().connection);
+    protected CompletableFuture<QueueConsumer> consume(ConsumerOptions options, MessageReceiver receiver) {
+        return feed.consume(new QueueName("q", true, false), options, receiver, new TestSocket().connection);
     }
 
     @Override

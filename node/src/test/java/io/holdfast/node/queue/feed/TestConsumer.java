@@ -26,12 +26,12 @@ final class TestConsumer implements MessageReceiver {
         this(feed, new ConsumerOptions("c", false, 0, List.of(credits)));
     }
 
-    TestConsumer(Feed feed, ConsumerOptions terms) {
-        this(feed, terms, new TestSocket());
+    TestConsumer(Feed feed, ConsumerOptions options) {
+        this(feed, options, new TestSocket());
     }
 
-    TestConsumer(Feed feed, ConsumerOptions terms, TestSocket socket) {
-        running = feed.consume(new QueueName("q", true, false), terms, this, socket.connection);
+    TestConsumer(Feed feed, ConsumerOptions options, TestSocket socket) {
+        running = feed.consume(new QueueName("q", true, false), options, this, socket.connection);
     }
 
     @Override

@@ -75,12 +75,12 @@ final class AmqpConsumers {
         }
         Subscription subscription = new Subscription(tag, consume);
         List<Credit> credits = consume.noAck() ? List.of() : List.of(new Credit(prefetch), ofChannel);
-        ConsumerOptions terms = new ConsumerOptions(tag, consume.isExclusive(), priority(queue, consume), credits);
+        ConsumerOptions options = new ConsumerOptions(tag, consume.isExclusive(), priority(queue, consume), credits);
         context.connection().socket().takeMemory(CONSUMER_BYTES);
         byTag.put(tag, subscription);
         context.consumers().incrementAndGet();
         context.metrics().consumers().inc();
-        return AmqpErrors.about(Named.queue(context, queue), broker.consume(queue, terms, subscription))
+        return AmqpErrors.about(Named.queue(context, queue), broker.consume(queue, options, subscription))
                 .thenAcceptAsync(subscription::started, context);
     }
 

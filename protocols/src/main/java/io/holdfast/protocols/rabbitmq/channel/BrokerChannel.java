@@ -33,7 +33,7 @@ public interface BrokerChannel {
     CompletableFuture<Void> synced();
 
     /** The queue can also be {@link #DIRECT_REPLY}, or {@code topic::group} for any queue group. */
-    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions terms, MessageReceiver receiver);
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions options, MessageReceiver receiver);
 
     CompletableFuture<Optional<GetResult>> get(String queue);
 

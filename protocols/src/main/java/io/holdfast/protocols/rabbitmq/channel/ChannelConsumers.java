@@ -52,7 +52,7 @@ final class ChannelConsumers implements OpenCall {
         this.queues = queues;
     }
 
-    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions terms, MessageReceiver receiver) {
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions options, MessageReceiver receiver) {
         RequestContext context = contexts.get();
         return find(context, queue).thenCompose(source -> {
             ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
@@ -60,8 +60,8 @@ final class ChannelConsumers implements OpenCall {
 
             return consumer.start(
                     source.queue().hasLogged()
-                            ? all.logged.consume(source.queue(), terms, consumer, connection)
-                            : all.temporary.consume(context, source.queue(), terms, consumer));
+                            ? all.logged.consume(source.queue(), options, consumer, connection)
+                            : all.temporary.consume(context, source.queue(), options, consumer));
         });
     }
 

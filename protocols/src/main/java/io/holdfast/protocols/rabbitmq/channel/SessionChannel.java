@@ -70,9 +70,9 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
-    public CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions terms, MessageReceiver receiver) {
+    public CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions options, MessageReceiver receiver) {
         if (!queue.equals(DIRECT_REPLY)) {
-            return consumers.consume(queue, terms, receiver);
+            return consumers.consume(queue, options, receiver);
         }
         try {
             return consumeReplies(receiver);

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class NamedQueues {
     private static final int REMEMBERED_MAX = 1_024;
 
-    private final StompContext peer;
+    private final StompContext context;
     private final Set<String> declared = ConcurrentHashMap.newKeySet();
 
-    NamedQueues(StompContext peer) {
-        this.peer = peer;
+    NamedQueues(StompContext context) {
+        this.context = context;
     }
 
     boolean isDeclared(StompDestination destination) {
@@ -28,7 +28,7 @@ final class NamedQueues {
         if (declared.size() >= REMEMBERED_MAX) {
             declared.clear();
         }
-        return peer.declarations().declareQueue(declaration).handle((queue, failure) -> {
+        return context.declarations().declareQueue(declaration).handle((queue, failure) -> {
             if (failure != null && !(QueueHeaders.isPlain(declaration) && isMismatch(failure))) {
                 throw StompError.of(failure);
             }

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class SendHandler {
     private static final String NOT_STORED = "Message not stored";
 
-    private final StompContext peer;
+    private final StompContext context;
     private final NamedQueues queues;
     private final StompSubscriptions subscriptions;
 
-    SendHandler(StompContext peer, NamedQueues queues, StompSubscriptions subscriptions) {
-        this.peer = peer;
+    SendHandler(StompContext context, NamedQueues queues, StompSubscriptions subscriptions) {
+        this.context = context;
         this.queues = queues;
         this.subscriptions = subscriptions;
     }
@@ -40,9 +40,9 @@ final class SendHandler {
             return publish(frame, destination, withReplyQueue(message, replies), transaction);
         }
         CompletableFuture<CompletableFuture<Void>> begun = ready.thenApplyAsync(
-                done -> publish(frame, destination, withReplyQueue(message, replies), transaction), peer);
-        peer.connection().holdUntil(begun, frame.body().size());
-        return peer.answers().pauseFor(begun).thenCompose(Function.identity());
+                done -> publish(frame, destination, withReplyQueue(message, replies), transaction), context);
+        context.connection().holdUntil(begun, frame.body().size());
+        return context.replyQueue().pauseFor(begun).thenCompose(Function.identity());
     }
 
     private BrokerMessage addressed(BrokerMessage message, StompDestination destination) {
@@ -70,14 +70,14 @@ final class SendHandler {
 
     private CompletableFuture<Void> publish(
             StompFrame frame, StompDestination destination, BrokerMessage message, @Nullable Transaction transaction) {
-        peer.metrics().messagesIn().inc();
+        context.metrics().messagesIn().inc();
         if (transaction != null) {
             transaction.send(destination, message);
             pauseIfAsked();
             return StompReplyQueue.DONE;
         }
-        CompletableFuture<Published> published = peer.channel().publish(message);
-        peer.connection().holdUntil(published, frame.body().size());
+        CompletableFuture<Published> published = context.channel().publish(message);
+        context.connection().holdUntil(published, frame.body().size());
         pauseIfAsked();
         boolean wantsResult = frame.has("receipt") || destination.kind() == Kind.QUEUE;
         return published.thenAccept(result -> {
@@ -88,9 +88,9 @@ final class SendHandler {
     }
 
     private void pauseIfAsked() {
-        CompletableFuture<Void> pause = peer.channel().pause();
+        CompletableFuture<Void> pause = context.channel().pause();
         if (pause != null) {
-            peer.connection().pauseUntil(pause);
+            context.connection().pauseUntil(pause);
         }
     }
 

@@ -29,7 +29,7 @@ final class StompConnection implements CommandConnection.Protocol {
     private final BooleanSupplier isDraining;
     private final ContentMemory.Share memory;
     private final StompParser parser;
-    private final StompReplyQueue answers;
+    private final StompReplyQueue replyQueue;
 
     /** Null until the client has connected. */
     private @Nullable StompSession session;
@@ -48,7 +48,7 @@ final class StompConnection implements CommandConnection.Protocol {
         this.isDraining = isDraining;
         this.memory = shared.memory().newShare(connection.socket()::owner);
         this.parser = new StompParser(this::keepPiece);
-        this.answers =
+        this.replyQueue =
                 new StompReplyQueue(connection, shared.metrics().errors(), this::stopDeliveries, this::closeBroker);
     }
 
@@ -76,15 +76,15 @@ final class StompConnection implements CommandConnection.Protocol {
     }
 
     private void fail(String title, String detail) {
-        if (!answers.isEnding()) {
-            answers.fail(StompError.fatal(title, detail));
+        if (!replyQueue.isEnding()) {
+            replyQueue.fail(StompError.fatal(title, detail));
         }
     }
 
     @Override
     public int read(ByteBuf arrived) {
         isHeard = true;
-        if (answers.isEnding()) {
+        if (replyQueue.isEnding()) {
             return 0;
         }
         try {
@@ -118,14 +118,14 @@ final class StompConnection implements CommandConnection.Protocol {
     }
 
     private void handle(StompFrame frame) {
-        if (answers.isEnding()) {
+        if (replyQueue.isEnding()) {
             return;
         }
         try {
             if (session == null) {
                 connect(frame);
             } else {
-                session.handle(answers.version() == StompVersion.V1_0 ? frame.trimmed() : frame);
+                session.handle(replyQueue.version() == StompVersion.V1_0 ? frame.trimmed() : frame);
             }
         } catch (StompError | Refusal e) {
             fail(StompError.of(e));
@@ -143,7 +143,7 @@ final class StompConnection implements CommandConnection.Protocol {
         connection.logIn(login.authorization(), refusal -> {
             if (refusal != null) {
                 fail(BAD_CONNECT, "Access refused: " + refusal.message());
-            } else if (!answers.isEnding()) {
+            } else if (!replyQueue.isEnding()) {
                 connection.pauseUntil(open(login)
                         .handleAsync(
                                 (opened, failure) -> {
@@ -175,25 +175,25 @@ final class StompConnection implements CommandConnection.Protocol {
                 .open(
                         connection::context,
                         namespace,
-                        why -> connection.execute(() -> answers.fail(StompError.of(why))));
+                        why -> connection.execute(() -> replyQueue.fail(StompError.of(why))));
     }
 
     private void start(ConnectFrame login, BrokerSession opened) {
-        if (answers.isEnding()) {
+        if (replyQueue.isEnding()) {
             return;
         }
         String id = "session-" + UUID.randomUUID();
-        StompContext peer = new StompContext(
+        StompContext context = new StompContext(
                 connection,
-                answers,
+                replyQueue,
                 opened.declarations(),
                 opened.newChannel(connection.consumers()),
                 new UnackedMessages(id),
                 shared.metrics());
         broker = opened;
-        session = new StompSession(peer, opened, memory, login.clientId());
+        session = new StompSession(context, opened, memory, login.clientId());
         parser.connected(login.version(), shared.bodyBytesMax());
-        answers.use(login.version());
+        replyQueue.use(login.version());
         connection
                 .output()
                 .answer(new StompFrameWriter("CONNECTED", StompVersion.V1_0) // never escaped
@@ -222,7 +222,7 @@ final class StompConnection implements CommandConnection.Protocol {
     /** Answers what the client has sent so far, and tells it to use another node. Any thread. */
     void drain() {
         connection.execute(() -> {
-            answers.fail(stopping());
+            replyQueue.fail(stopping());
             connection.output().send(); // the loop's next task can be the one that closes the connection
         });
     }

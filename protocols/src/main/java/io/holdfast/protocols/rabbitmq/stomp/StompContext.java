@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  */
 record StompContext(
         CommandConnection connection,
-        StompReplyQueue answers,
+        StompReplyQueue replyQueue,
         BrokerDeclarations declarations,
         BrokerChannel channel,
         UnackedMessages unsettled,

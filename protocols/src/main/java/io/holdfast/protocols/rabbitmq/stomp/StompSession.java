@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * connection reads nothing. It does not wait for messages to be stored. On the event loop.
  */
 final class StompSession {
-    private final StompContext peer;
+    private final StompContext context;
     private final BrokerSession broker;
-    private final StompReplyQueue answers;
+    private final StompReplyQueue replyQueue;
     private final StompSubscriptions subscriptions;
     private final SendHandler sends;
     private final StompTransactions transactions;
 
     /** @param clientId of CONNECT */
-    StompSession(StompContext peer, BrokerSession broker, ContentMemory.Share memory, @Nullable String clientId) {
-        NamedQueues queues = new NamedQueues(peer);
-        this.peer = peer;
+    StompSession(StompContext context, BrokerSession broker, ContentMemory.Share memory, @Nullable String clientId) {
+        NamedQueues queues = new NamedQueues(context);
+        this.context = context;
         this.broker = broker;
-        this.answers = peer.answers();
-        this.subscriptions = new StompSubscriptions(peer, queues, clientId);
-        this.sends = new SendHandler(peer, queues, subscriptions);
-        this.transactions = new StompTransactions(peer, memory, sends::check);
+        this.replyQueue = context.replyQueue();
+        this.subscriptions = new StompSubscriptions(context, queues, clientId);
+        this.sends = new SendHandler(context, queues, subscriptions);
+        this.transactions = new StompTransactions(context, memory, sends::check);
     }
 
     void handle(StompFrame frame) {
@@ -37,7 +37,7 @@ final class StompSession {
         if (frame.command().equals("DISCONNECT")) {
             // When the client has the receipt, its ACKs have taken effect, and others can get its messages and the
             // names of its queues.
-            answers.addLast(peer.channel().synced().thenComposeAsync(synced -> broker.close(), peer), receipt);
+            replyQueue.addLast(context.channel().synced().thenComposeAsync(synced -> broker.close(), context), receipt);
             return;
         }
         CompletableFuture<?> outcome;
@@ -46,16 +46,16 @@ final class StompSession {
         } catch (StompError | Refusal e) {
             outcome = CompletableFuture.failedFuture(e);
         }
-        answers.add(outcome, receipt);
+        replyQueue.add(outcome, receipt);
     }
 
     private CompletableFuture<?> run(StompFrame frame) {
         return switch (frame.command()) {
             case "SEND" -> sends.send(frame, transactions.join(frame));
             case "ACK", "NACK" -> settle(frame, transactions.join(frame));
-            case "SUBSCRIBE" -> answers.pauseFor(subscriptions.subscribe(frame));
-            case "UNSUBSCRIBE" -> answers.pauseFor(subscriptions.unsubscribe(frame));
-            case "COMMIT" -> answers.pauseFor(transactions.commit(frame));
+            case "SUBSCRIBE" -> replyQueue.pauseFor(subscriptions.subscribe(frame));
+            case "UNSUBSCRIBE" -> replyQueue.pauseFor(subscriptions.unsubscribe(frame));
+            case "COMMIT" -> replyQueue.pauseFor(transactions.commit(frame));
             case "BEGIN" -> {
                 transactions.begin(frame);
                 yield StompReplyQueue.DONE;
@@ -70,7 +70,7 @@ final class StompSession {
     }
 
     private CompletableFuture<?> settle(StompFrame frame, @Nullable Transaction transaction) {
-        long number = peer.unsettled().numberIn(frame, answers.version());
+        long number = context.unsettled().numberIn(frame, replyQueue.version());
         Verdict verdict = frame.command().equals("ACK")
                 ? Verdict.ACCEPT
                 : frame.flag("requeue", true) ? Verdict.REQUEUE : Verdict.REJECT;
@@ -78,8 +78,8 @@ final class StompSession {
             transaction.settle(number, verdict);
             return StompReplyQueue.DONE;
         }
-        peer.unsettled().take(number).forEach(held -> held.settle(verdict));
-        return frame.has("receipt") ? peer.channel().synced() : StompReplyQueue.DONE;
+        context.unsettled().take(number).forEach(held -> held.settle(verdict));
+        return frame.has("receipt") ? context.channel().synced() : StompReplyQueue.DONE;
     }
 
     /** Delivers no further messages. */

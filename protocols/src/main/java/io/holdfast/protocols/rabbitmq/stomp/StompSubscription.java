@@ -20,7 +20,7 @@ final class StompSubscription implements MessageReceiver {
     final SubscribeHeaders asked;
     final String queue;
 
-    private final StompContext peer;
+    private final StompContext context;
     private final BiConsumer<StompSubscription, Refusal> onEnded;
     private final UnackedMessages.@Nullable Line line;
     /** Clients expect the RECEIPT for SUBSCRIBE before the first message. */
@@ -34,8 +34,11 @@ final class StompSubscription implements MessageReceiver {
 
     /** @param onEnded learns that the broker has ended the subscription */
     StompSubscription(
-            StompContext peer, SubscribeHeaders asked, String queue, BiConsumer<StompSubscription, Refusal> onEnded) {
-        this.peer = peer;
+            StompContext context,
+            SubscribeHeaders asked,
+            String queue,
+            BiConsumer<StompSubscription, Refusal> onEnded) {
+        this.context = context;
         this.asked = asked;
         this.queue = queue;
         this.onEnded = onEnded;
@@ -43,14 +46,14 @@ final class StompSubscription implements MessageReceiver {
     }
 
     CompletableFuture<Void> start() {
-        return peer.channel()
-                .consume(queue, asked.terms(), this)
+        return context.channel()
+                .consume(queue, asked.options(), this)
                 .thenAcceptAsync(
                         started -> {
                             consumer = started;
-                            peer.answers().then(() -> confirmed.complete(null));
+                            context.replyQueue().then(() -> confirmed.complete(null));
                         },
-                        peer);
+                        context);
     }
 
     @Override
@@ -67,7 +70,7 @@ final class StompSubscription implements MessageReceiver {
         if (isStopped) {
             done.complete(null);
         }
-        confirmed.thenRunAsync(() -> deliver(messages, done), peer);
+        confirmed.thenRunAsync(() -> deliver(messages, done), context);
         return done;
     }
 
@@ -76,21 +79,22 @@ final class StompSubscription implements MessageReceiver {
             messages.forEach(held -> held.settle(Verdict.RELEASE));
             return;
         }
-        OutgoingBytes output = peer.connection().output();
+        OutgoingBytes output = context.connection().output();
         for (HeldMessage held : messages) {
             send(held, output);
         }
-        peer.metrics().messagesOut().inc(messages.size());
+        context.metrics().messagesOut().inc(messages.size());
         output.whenRoom().thenRun(() -> done.complete(null));
     }
 
     private void send(HeldMessage held, OutgoingBytes output) {
         BrokerMessage message = held.message();
         held.passedOn();
-        StompVersion version = peer.answers().version();
+        StompVersion version = context.replyQueue().version();
         boolean needsAck = asked.mode() != AckMode.AUTO;
-        String id =
-                needsAck ? peer.unsettled().add(held, line) : peer.unsettled().nextId();
+        String id = needsAck
+                ? context.unsettled().add(held, line)
+                : context.unsettled().nextId();
         StompFrameWriter frame = new StompFrameWriter("MESSAGE", version);
         String subscription = asked.id();
         if (subscription != null) {
@@ -111,7 +115,7 @@ final class StompSubscription implements MessageReceiver {
 
     @Override
     public void ended(Refusal cause) {
-        confirmed.thenRunAsync(() -> onEnded.accept(this, cause), peer);
+        confirmed.thenRunAsync(() -> onEnded.accept(this, cause), context);
     }
 
     /** Sends no further message. Those that are on their way go back to the queue. */
@@ -119,7 +123,7 @@ final class StompSubscription implements MessageReceiver {
         CompletableFuture<Void> cancelled = consumer == null ? StompReplyQueue.DONE : consumer.cancel();
         isStopped = true;
         CompletableFuture<Void> last = received;
-        peer.connection().output().whenRoom().thenRun(() -> last.complete(null));
+        context.connection().output().whenRoom().thenRun(() -> last.complete(null));
         return cancelled;
     }
 }

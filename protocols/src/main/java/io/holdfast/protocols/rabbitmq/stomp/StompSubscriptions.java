@@ -16,7 +16,7 @@ final class StompSubscriptions {
 
     private static final int SUBSCRIPTION_BYTES = 3 << 10;
 
-    private final StompContext peer;
+    private final StompContext context;
     private final NamedQueues queues;
     private final @Nullable String clientId;
     private final Map<String, StompSubscription> byKey = new HashMap<>();
@@ -34,8 +34,8 @@ final class StompSubscriptions {
     }
 
     /** @param clientId of CONNECT */
-    StompSubscriptions(StompContext peer, NamedQueues queues, @Nullable String clientId) {
-        this.peer = peer;
+    StompSubscriptions(StompContext context, NamedQueues queues, @Nullable String clientId) {
+        this.context = context;
         this.queues = queues;
         this.clientId = clientId;
     }
@@ -47,7 +47,7 @@ final class StompSubscriptions {
                     "Duplicated subscription identifier", "A subscription with " + asked.key() + " already exists.");
         }
         checkRoom();
-        return queueOf(frame, asked.destination()).thenComposeAsync(queue -> start(asked, queue), peer);
+        return queueOf(frame, asked.destination()).thenComposeAsync(queue -> start(asked, queue), context);
     }
 
     private void checkRoom() {
@@ -68,19 +68,19 @@ final class StompSubscriptions {
                 yield queues.declare(frame, destination).thenApply(declared -> destination.key());
             }
             case EXISTING_QUEUE, REPLY_QUEUE -> CompletableFuture.completedFuture(destination.key());
-            case TEMP_QUEUE -> tempQueue(destination).thenComposeAsync(queue -> takeOver(queue, destination), peer);
+            case TEMP_QUEUE -> tempQueue(destination).thenComposeAsync(queue -> takeOver(queue, destination), context);
         };
     }
 
     private CompletableFuture<String> boundQueue(StompFrame frame, StompDestination destination) {
-        return peer.declarations()
+        return context.declarations()
                 .declareQueue(QueueHeaders.ofSubscription(frame, destination, clientId))
                 .thenApply(Declared::name)
                 .thenComposeAsync(
-                        queue -> peer.declarations()
+                        queue -> context.declarations()
                                 .bind(destination.binding(queue))
                                 .thenApply(bound -> queue),
-                        peer);
+                        context);
     }
 
     private CompletableFuture<TempQueue> tempQueue(StompDestination destination) {
@@ -88,12 +88,12 @@ final class StompSubscriptions {
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
-        return peer.declarations()
+        return context.declarations()
                 .declareQueue(QueueHeaders.PRIVATE)
                 .thenApplyAsync(
                         declared ->
                                 tempQueues.computeIfAbsent(destination.key(), key -> new TempQueue(declared.name())),
-                        peer);
+                        context);
     }
 
     /** ActiveMQ's clients subscribe to their temporary queue, which RabbitMQ's get with {@code reply-to}. */
@@ -105,13 +105,13 @@ final class StompSubscriptions {
     }
 
     private CompletableFuture<Void> start(SubscribeHeaders asked, String queue) {
-        if (peer.answers().isEnding()) {
+        if (context.replyQueue().isEnding()) {
             return StompReplyQueue.DONE;
         }
-        peer.connection().socket().takeMemory(heapBytes(asked));
-        StompSubscription subscription = new StompSubscription(peer, asked, queue, this::ended);
+        context.connection().socket().takeMemory(heapBytes(asked));
+        StompSubscription subscription = new StompSubscription(context, asked, queue, this::ended);
         byKey.put(asked.key(), subscription);
-        peer.metrics().consumers().inc();
+        context.metrics().consumers().inc();
         return subscription.start();
     }
 
@@ -135,7 +135,7 @@ final class StompSubscriptions {
             return StompReplyQueue.DONE;
         }
         checkRoom();
-        return tempQueue(temporary).thenComposeAsync(queue -> start(asked, queue.name), peer);
+        return tempQueue(temporary).thenComposeAsync(queue -> start(asked, queue.name), context);
     }
 
     CompletableFuture<?> unsubscribe(StompFrame frame) {
@@ -146,7 +146,7 @@ final class StompSubscriptions {
         StompSubscription subscription = byKey.get(SubscribeHeaders.key(id, destination));
         if (ofActiveMq != null) {
             return (subscription == null ? StompReplyQueue.DONE : cancel(subscription))
-                    .thenComposeAsync(cancelled -> delete(ofActiveMq), peer);
+                    .thenComposeAsync(cancelled -> delete(ofActiveMq), context);
         }
         if (id == null && destination == null) {
             throw StompError.of("Missing destination or id", "UNSUBSCRIBE must include a 'destination' or 'id' header");
@@ -159,12 +159,12 @@ final class StompSubscriptions {
         }
         CompletableFuture<Void> cancelled = cancel(subscription);
         return deletes && subscription.asked.destination().kind() == Kind.TOPIC
-                ? cancelled.thenComposeAsync(done -> delete(subscription.queue), peer)
+                ? cancelled.thenComposeAsync(done -> delete(subscription.queue), context)
                 : cancelled;
     }
 
     private CompletableFuture<Long> delete(String queue) {
-        return peer.declarations().deleteQueue(queue, false, false);
+        return context.declarations().deleteQueue(queue, false, false);
     }
 
     private CompletableFuture<Void> cancel(StompSubscription subscription) {
@@ -176,8 +176,8 @@ final class StompSubscriptions {
         queues.forget(subscription.queue);
         boolean wasActive = byKey.remove(subscription.asked.key(), subscription);
         if (wasActive) {
-            peer.connection().socket().releaseMemory(heapBytes(subscription.asked));
-            peer.metrics().consumers().dec();
+            context.connection().socket().releaseMemory(heapBytes(subscription.asked));
+            context.metrics().consumers().dec();
         }
         return wasActive;
     }
@@ -188,7 +188,7 @@ final class StompSubscriptions {
         }
         subscription.cancel();
         if (cause.reason() != ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND) {
-            peer.answers().fail(StompError.of(cause));
+            context.replyQueue().fail(StompError.of(cause));
             return;
         }
         SubscribeHeaders asked = subscription.asked;
@@ -196,10 +196,10 @@ final class StompSubscriptions {
                 "Server cancelled subscription",
                 "No more messages will be delivered for " + asked.key() + ": " + cause.message());
         String id = Objects.requireNonNullElse(asked.id(), asked.destination().text());
-        peer.metrics().errors().inc();
-        peer.connection()
+        context.metrics().errors().inc();
+        context.connection()
                 .output()
-                .answer(error.head(peer.answers().version())
+                .answer(error.head(context.replyQueue().version())
                         .header("subscription", id)
                         .end(error.body()));
     }
@@ -207,7 +207,7 @@ final class StompSubscriptions {
     /** The connection ends. */
     void stop() {
         byKey.values().forEach(StompSubscription::cancel);
-        peer.metrics().consumers().dec(byKey.size());
+        context.metrics().consumers().dec(byKey.size());
         byKey.clear();
     }
 }

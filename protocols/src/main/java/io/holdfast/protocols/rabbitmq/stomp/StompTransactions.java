@@ -26,7 +26,7 @@ final class StompTransactions {
     private static final int HEADER_BYTES = 64;
     private static final String BAD = "Bad transaction";
 
-    private final StompContext peer;
+    private final StompContext context;
     private final ContentMemory.Share memory;
     private final BiConsumer<StompDestination, Published> check;
     private final Map<String, Transaction> open = new HashMap<>();
@@ -55,8 +55,8 @@ final class StompTransactions {
     }
 
     /** @param check throws if the client must learn what has become of a message */
-    StompTransactions(StompContext peer, ContentMemory.Share memory, BiConsumer<StompDestination, Published> check) {
-        this.peer = peer;
+    StompTransactions(StompContext context, ContentMemory.Share memory, BiConsumer<StompDestination, Published> check) {
+        this.context = context;
         this.memory = memory;
         this.check = check;
     }
@@ -123,7 +123,7 @@ final class StompTransactions {
 
     CompletableFuture<Void> commit(StompFrame frame) {
         Transaction transaction = end(frame);
-        if (transaction.missing > 0 || !transaction.verdicts.keySet().stream().allMatch(peer.unsettled()::has)) {
+        if (transaction.missing > 0 || !transaction.verdicts.keySet().stream().allMatch(context.unsettled()::has)) {
             memory.release(transaction.bytes);
             throw StompError.of(
                     BAD,
@@ -135,7 +135,7 @@ final class StompTransactions {
         List<HeldMessage> accepted = new ArrayList<>();
         List<Runnable> refusals = new ArrayList<>();
         transaction.verdicts.forEach((number, verdict) -> {
-            for (HeldMessage held : peer.unsettled().take(number)) {
+            for (HeldMessage held : context.unsettled().take(number)) {
                 if (verdict == Verdict.ACCEPT) {
                     accepted.add(held);
                 } else {
@@ -145,7 +145,7 @@ final class StompTransactions {
         });
         CompletableFuture<List<Published>> committed = transaction.messages.isEmpty() && accepted.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : peer.channel().commit(transaction.messages, accepted);
+                : context.channel().commit(transaction.messages, accepted);
         // A failure ends the connection, which frees the memory and the messages.
         return committed.thenAcceptAsync(
                 results -> {
@@ -155,6 +155,6 @@ final class StompTransactions {
                         check.accept(transaction.destinations.get(i), results.get(i));
                     }
                 },
-                peer);
+                context);
     }
 }

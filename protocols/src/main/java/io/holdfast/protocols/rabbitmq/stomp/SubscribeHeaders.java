@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id null if the client has given none, as version 1.0 allows
  */
-record SubscribeHeaders(@Nullable String id, StompDestination destination, AckMode mode, ConsumerOptions terms) {
+record SubscribeHeaders(@Nullable String id, StompDestination destination, AckMode mode, ConsumerOptions options) {
     /** ActiveMQ obeys them, and RabbitMQ does not. */
     private static final List<String> IGNORED =
             List.of("selector", "browser", "activemq.noLocal", "activemq.retroactive", "activemq.exclusive");

@@ -55,15 +55,16 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
 
     private record Offer(int round, OfferedMessage message) {}
 
-    private TemporaryConsumer(ConsumerOptions terms, MessageReceiver receiver) {
+    private TemporaryConsumer(ConsumerOptions options, MessageReceiver receiver) {
         this.receiver = receiver;
-        credits = new CombinedCredit(terms.credits(), wakeUp);
+        credits = new CombinedCredit(options.credits(), wakeUp);
     }
 
-    static CompletableFuture<QueueConsumer> start(QueueAccess queue, ConsumerOptions terms, MessageReceiver receiver) {
-        TemporaryConsumer consumer = new TemporaryConsumer(terms, receiver);
+    static CompletableFuture<QueueConsumer> start(
+            QueueAccess queue, ConsumerOptions options, MessageReceiver receiver) {
+        TemporaryConsumer consumer = new TemporaryConsumer(options, receiver);
         consumer.announced = consumer.credits.available(WINDOW);
-        return queue.subscribe(terms.isExclusive(), terms.priority(), consumer.announced, consumer)
+        return queue.subscribe(options.isExclusive(), options.priority(), consumer.announced, consumer)
                 .whenComplete(consumer::subscribed)
                 .thenApply(started -> consumer);
     }

@@ -127,8 +127,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     }
 
     public CompletableFuture<QueueConsumer> consume(
-            RequestContext context, DeclaredQueue queue, ConsumerOptions terms, MessageReceiver receiver) {
-        return on(queue, access -> TemporaryConsumer.start(access, terms, receiver));
+            RequestContext context, DeclaredQueue queue, ConsumerOptions options, MessageReceiver receiver) {
+        return on(queue, access -> TemporaryConsumer.start(access, options, receiver));
     }
 
     /** Takes one message without waiting. It sees each message that was stored before the call. */

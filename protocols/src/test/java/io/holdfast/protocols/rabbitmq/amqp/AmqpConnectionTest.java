@@ -472,7 +472,7 @@ class AmqpConnectionTest {
         broker.lastRequest().complete(CONSUMER);
 
         assertThat(read()).containsExactly("1 basic.consume-ok", "1 basic.deliver", "1 body 4088", "1 body 912");
-        assertThat(broker.terms.priority()).isEqualTo(3);
+        assertThat(broker.options.priority()).isEqualTo(3);
         broker.receiver.ended(Refusal.of(ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND, "deleted"));
         assertThat(read()).containsExactly("1 basic.cancel");
     }
@@ -543,7 +543,7 @@ class AmqpConnectionTest {
     }
 
     private List<Integer> free() {
-        return broker.terms.credits().stream()
+        return broker.options.credits().stream()
                 .map(credit -> credit.take(Credit.UNLIMITED, () -> {}))
                 .toList();
     }

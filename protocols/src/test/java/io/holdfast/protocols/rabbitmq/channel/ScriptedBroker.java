@@ -25,7 +25,7 @@ public final class ScriptedBroker {
     public final List<CompletableFuture<Object>> requests = new ArrayList<>();
 
     public CompletableFuture<Void> pause;
-    public ConsumerOptions terms;
+    public ConsumerOptions options;
     public MessageReceiver receiver;
 
     public final BrokerSession session = new BrokerSession() {
@@ -102,7 +102,7 @@ public final class ScriptedBroker {
 
         @Override
         public CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions asked, MessageReceiver to) {
-            terms = asked;
+            options = asked;
             receiver = to;
             return request("consume " + queue);
         }

@@ -22,8 +22,8 @@ final class Receiver implements MessageReceiver {
         this(queue, new ConsumerOptions("test", false, 0, List.of(credits)));
     }
 
-    Receiver(QueueAccess queue, ConsumerOptions terms) {
-        started = TemporaryConsumer.start(queue, terms, this);
+    Receiver(QueueAccess queue, ConsumerOptions options) {
+        started = TemporaryConsumer.start(queue, options, this);
     }
 
     @Override

@@ -17,8 +17,8 @@ class TemporaryConsumerChoiceTest extends ConsumerChoiceContract {
     }
 
     @Override
-    protected CompletableFuture<QueueConsumer> consume(ConsumerOptions terms, MessageReceiver receiver) {
-        return TemporaryConsumer.start(queue, terms, receiver);
+    protected CompletableFuture<QueueConsumer> consume(ConsumerOptions options, MessageReceiver receiver) {
+        return TemporaryConsumer.start(queue, options, receiver);
     }
 
     @Override

@@ -178,16 +178,16 @@ class TemporaryQueueSimulationTest {
         private void subscribe() {
             int limit = random.nextInt(4);
             Credit credit = new Credit(limit);
-            ConsumerOptions terms =
+            ConsumerOptions options =
                     new ConsumerOptions("test", random.nextInt(8) == 0, random.nextInt(2), List.of(credit));
-            Receiver receiver = new Receiver(queue, terms);
+            Receiver receiver = new Receiver(queue, options);
             link.carry();
-            if (!model.admits(terms.isExclusive())) {
+            if (!model.admits(options.isExclusive())) {
                 assertThat(receiver.started).isCompletedExceptionally();
                 return;
             }
             assertThat(receiver.started).isCompleted();
-            Consumer consumer = new Consumer(receiver, terms.priority(), terms.isExclusive(), limit);
+            Consumer consumer = new Consumer(receiver, options.priority(), options.isExclusive(), limit);
             credits.put(consumer, credit);
             model.subscribe(consumer);
         }

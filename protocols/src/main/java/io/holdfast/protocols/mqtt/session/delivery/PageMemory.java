@@ -125,9 +125,9 @@ final class PageMemory {
     synchronized void sending() {
         isSending = true;
         if (own != null) {
-            own.join().sending(connection.outlet());
+            own.join().sending(connection.sink());
         }
-        shared.forEach(message -> message.addReader(this, connection.outlet()));
+        shared.forEach(message -> message.addReader(this, connection.sink()));
     }
 
     synchronized void closeUnlessSending() {

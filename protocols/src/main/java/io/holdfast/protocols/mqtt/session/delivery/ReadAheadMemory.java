@@ -1,7 +1,7 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.response.ResponseAccount;
+import io.holdfast.node.response.ResponseRecipient;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,7 +32,7 @@ final class ReadAheadMemory {
     }
 
     /** The caller must {@link #leave} it. Its memory counts for the user who asks first, but for no connection. */
-    synchronized SharedMessage join(SharedMessage.Key key, ResponseAccount recipient) {
+    synchronized SharedMessage join(SharedMessage.Key key, ResponseRecipient recipient) {
         SharedMessage message = shared.get(key);
         if (message == null) {
             message = new SharedMessage(key, recipient.sibling().reserve(key.bytes(), key.bytes()), nanoTime);

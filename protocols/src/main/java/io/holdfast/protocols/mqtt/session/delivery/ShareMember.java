@@ -84,14 +84,14 @@ final class ShareMember {
     }
 
     private void join(TopicRow topic) {
-        ConsumerOptions terms = new ConsumerOptions(client.id(), false, 0, List.of(inbox.credit));
+        ConsumerOptions options = new ConsumerOptions(client.id(), false, 0, List.of(inbox.credit));
         CompletableFuture<QueueConsumer> consumer = resources
                 .shares()
                 .join(
                         topic,
                         share,
                         start,
-                        terms,
+                        options,
                         new Receiver(topic),
                         client.listener().connection());
         consumers.put(topic.getTopicId(), consumer);

@@ -126,11 +126,11 @@ public final class SharedGroups {
             TopicRow topic,
             Share share,
             Start start,
-            ConsumerOptions terms,
+            ConsumerOptions options,
             MessageReceiver receiver,
             ConsumerConnection connection) {
         return group(topic, share, start)
-                .thenCompose(group -> queues.consume(queue(group), terms, receiver, connection));
+                .thenCompose(group -> queues.consume(queue(group), options, receiver, connection));
     }
 
     private CompletableFuture<GroupRow> group(TopicRow topic, Share share, Start start) {

@@ -39,12 +39,12 @@ final class SharedMessage implements ResponseSink {
     record Key(Subject subject, @Nullable RecordLocation place, long timestampMs, long bytes, int variant) {}
 
     private static final class Reader {
-        final ResponseSink outlet;
+        final ResponseSink sink;
         final long sinceNanos;
         long sentBytes = -1;
 
-        Reader(ResponseSink outlet, long sinceNanos) {
-            this.outlet = outlet;
+        Reader(ResponseSink sink, long sinceNanos) {
+            this.sink = sink;
             this.sinceNanos = sinceNanos;
         }
     }
@@ -70,8 +70,8 @@ final class SharedMessage implements ResponseSink {
         return first;
     }
 
-    void addReader(PageMemory page, ResponseSink outlet) {
-        readers.put(page, new Reader(outlet, nanoTime.getAsLong()));
+    void addReader(PageMemory page, ResponseSink sink) {
+        readers.put(page, new Reader(sink, nanoTime.getAsLong()));
         memory.join().sending(this);
     }
 
@@ -83,7 +83,7 @@ final class SharedMessage implements ResponseSink {
     public long sentBytes() {
         long fastest = 0;
         for (Reader reader : readers.values()) {
-            long sent = reader.outlet.sentBytes();
+            long sent = reader.sink.sentBytes();
             fastest = Math.max(fastest, reader.sentBytes < 0 ? 0 : sent - reader.sentBytes);
             reader.sentBytes = sent;
         }
@@ -96,6 +96,6 @@ final class SharedMessage implements ResponseSink {
         long now = nanoTime.getAsLong();
         readers.values().stream()
                 .filter(reader -> now - reader.sinceNanos >= GRACE_NANOS)
-                .forEach(reader -> reader.outlet.evict());
+                .forEach(reader -> reader.sink.evict());
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The account of one connection in the {@link ResponseBudget}: how much memory it holds, and how fast its client reads. Any thread. */
-public final class ResponseAccount {
+public final class ResponseRecipient {
     /** One fast response proves little, because the socket's buffer may have taken it. */
     private static final long SLOW_FOR_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -28,7 +28,7 @@ public final class ResponseAccount {
     private long slowNanos;
     private long promptBytes;
 
-    ResponseAccount(ResponseBudget budget, Supplier<String> owner) {
+    ResponseRecipient(ResponseBudget budget, Supplier<String> owner) {
         this.budget = budget;
         this.owner = owner;
         this.connectedNanos = budget.timer.nanoTime();
@@ -62,8 +62,8 @@ public final class ResponseAccount {
     }
 
     /** Another recipient of the same owner. */
-    public ResponseAccount sibling() {
-        return new ResponseAccount(budget, owner);
+    public ResponseRecipient sibling() {
+        return new ResponseRecipient(budget, owner);
     }
 
     public Reservation emptyReservation() {
