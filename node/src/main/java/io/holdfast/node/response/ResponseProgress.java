@@ -32,7 +32,7 @@ final class ResponseProgress {
 
     void measure(long nowNanos) {
         long sent = sink.sentBytes();
-        boolean isFirst = measurements++ < 2; // an outlet may answer as of the call before
+        boolean isFirst = measurements++ < 2; // a sink may answer as of the call before
         if (isFirst) {
             firstNanos = nowNanos;
             firstSentBytes = sent;

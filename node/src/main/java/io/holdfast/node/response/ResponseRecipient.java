@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The account of one connection in the {@link ResponseBudget}: how much memory it holds, and how fast its client reads. Any thread. */
+/** The state of one connection in the {@link ResponseBudget}: how much memory it holds, and how fast its client reads. Any thread. */
 public final class ResponseRecipient {
     /** One fast response proves little, because the socket's buffer may have taken it. */
     private static final long SLOW_FOR_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -39,7 +39,7 @@ final class TopicWriter {
     private TopicRow topic;
 
     private TopicKeys keys;
-    /** Lines that have a batch in flight, or are about to take one. The others wait until the messages are placed again. */
+    /** Queues that have a batch in flight, or are about to take one. The others wait until the messages are placed again. */
     private int working;
 
     /**

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored messages of one subscription. It finds the homes of the filters as they come and go, looks up where each partition begins,
- * sends the last values, and then lets a {@link LogFollower} read the partitions. All methods run in {@code inOrder}.
+ * Reads the stored messages of one Subscribe call. It finds the homes of the filters as they come and go, looks up where each partition
+ * begins, sends the last values, and then lets a {@link LogFollower} read the partitions. All methods run in {@code inOrder}.
  */
 final class StoredSubscriptionReader implements HomeOrder.Subscriber {
     private static final int READS_MAX = 4;

@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that one session gets from logs, in the order of each partition and of each subject. It reads the next ones when the last ones are taken. Only on
- * the thread of the session, except {@link #follows}.
+ * The messages that one MQTT session gets from logs, in the order of each partition and of each subject. It reads the next ones when the last
+ * ones are taken. Only on the thread of the session, except {@link #follows}.
  */
 final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
     private static final int READS_MAX = 4;
