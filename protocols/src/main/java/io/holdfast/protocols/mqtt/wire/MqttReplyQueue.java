@@ -2,9 +2,8 @@ package io.holdfast.protocols.mqtt.wire;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.ReplyQueue;
 import io.holdfast.node.request.Errors;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,28 +13,15 @@ final class MqttReplyQueue {
     /** With so many waiting answers, the connection reads no further packet until half of them are sent. */
     private static final int WAITING_MAX = 2 * PublishHandler.IN_FLIGHT_MAX;
 
-    private final CommandConnection connection;
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
-    /** The event loop will look at the first answer again. */
-    private boolean isWatching;
-
-    private @Nullable CompletableFuture<Void> room;
-
-    private record Waiting(CompletableFuture<?> work, Runnable answer) {}
+    private final ReplyQueue replies;
 
     MqttReplyQueue(CommandConnection connection) {
-        this.connection = connection;
+        replies = new ReplyQueue(connection::execute, connection::pauseUntil, WAITING_MAX);
     }
 
     /** @param answer gets null, or why the work has failed */
     void after(CompletableFuture<?> work, Consumer<@Nullable Refusal> answer) {
-        waiting.add(new Waiting(work, () -> answer.accept(refusal(work))));
-        if (waiting.size() == 1 && !isWatching) {
-            sendFinished();
-        } else if (waiting.size() >= WAITING_MAX && room == null) {
-            room = new CompletableFuture<>();
-            connection.pauseUntil(room);
-        }
+        replies.add(work, 1, () -> answer.accept(refusal(work)));
     }
 
     /** Runs when all earlier answers are sent. */
@@ -50,23 +36,8 @@ final class MqttReplyQueue {
                 : null;
     }
 
-    private void sendFinished() {
-        isWatching = true; // an answer can add another one
-        while (!waiting.isEmpty() && waiting.element().work().isDone()) {
-            waiting.remove().answer().run();
-        }
-        if (room != null && waiting.size() <= WAITING_MAX / 2) {
-            room.complete(null);
-            room = null;
-        }
-        isWatching = !waiting.isEmpty();
-        if (isWatching) {
-            waiting.element().work().whenComplete((result, failure) -> connection.execute(this::sendFinished));
-        }
-    }
-
     /** Sends no further answer: the client must not learn of a later success before it repeats an earlier packet. */
     void discard() {
-        waiting.clear();
+        replies.discard();
     }
 }

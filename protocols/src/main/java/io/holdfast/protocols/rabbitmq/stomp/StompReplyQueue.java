@@ -3,8 +3,7 @@ package io.holdfast.protocols.rabbitmq.stomp;
 import com.codahale.metrics.Counter;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.CommandConnection;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.holdfast.node.gateway.ReplyQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,19 +25,10 @@ final class StompReplyQueue {
     private final Counter errors;
     private final Runnable onEnding;
     private final Runnable onEnded;
-    private final Deque<Answer> waiting = new ArrayDeque<>();
+    private final ReplyQueue replies;
     private StompVersion version = StompVersion.V1_0;
-    private int waitingBytes;
-    private @Nullable CompletableFuture<Void> room;
     private boolean isEnding;
     private boolean hasEnded;
-
-    /** @param then runs after a success has been answered */
-    private record Answer(
-            CompletableFuture<?> outcome,
-            @Nullable ByteString receipt,
-            int bytes,
-            @Nullable Runnable then) {}
 
     /**
      * @param onEnding runs as soon as it is certain that the connection ends
@@ -49,6 +39,7 @@ final class StompReplyQueue {
         this.errors = errors;
         this.onEnding = onEnding;
         this.onEnded = onEnded;
+        this.replies = new ReplyQueue(connection::execute, connection::pauseUntil, WAITING_BYTES_MAX + 1);
     }
 
     void use(StompVersion agreed) {
@@ -69,23 +60,18 @@ final class StompReplyQueue {
         add(outcome, receipt, null);
     }
 
+    /** @param then runs after a success has been answered */
     private void add(CompletableFuture<?> outcome, @Nullable ByteString receipt, @Nullable Runnable then) {
         if (hasEnded) {
             return;
         }
         StompError known = outcome.isDone() ? errorOf(outcome) : null;
         int bytes = ANSWER_BYTES + (receipt == null ? 0 : receipt.size()) + (known == null ? 0 : known.detail.length());
-        waiting.add(new Answer(known == null ? outcome : CompletableFuture.failedFuture(known), receipt, bytes, then));
-        waitingBytes += bytes;
+        CompletableFuture<?> kept = known == null ? outcome : CompletableFuture.failedFuture(known);
         if (known != null && known.isFatal) {
             beginToEnd();
         }
-        if (waiting.size() == 1) {
-            send();
-        } else if (waitingBytes > WAITING_BYTES_MAX && room == null) {
-            room = new CompletableFuture<>();
-            connection.pauseUntil(room);
-        }
+        replies.add(kept, bytes, () -> send(errorOf(kept), receipt, then));
     }
 
     /** Runs a task when all answers so far are sent. */
@@ -129,41 +115,24 @@ final class StompReplyQueue {
         }
     }
 
-    /** Only the first answer is awaited, so a burst of outcomes costs one task. */
-    private void send() {
-        while (!waiting.isEmpty() && waiting.element().outcome.isDone()) {
-            Answer next = waiting.remove();
-            waitingBytes -= next.bytes;
-            send(next);
-        }
-        if (room != null && waitingBytes <= WAITING_BYTES_MAX / 2) {
-            room.complete(null);
-            room = null;
-        }
-        if (!waiting.isEmpty()) {
-            waiting.element().outcome.whenComplete((result, failure) -> connection.execute(this::send));
-        }
-    }
-
-    private void send(Answer answer) {
-        StompError error = errorOf(answer.outcome);
+    private void send(@Nullable StompError error, @Nullable ByteString receipt, @Nullable Runnable then) {
         if (error != null) {
             errors.inc();
-            connection.output().answer(error.frame(version, answer.receipt));
+            connection.output().answer(error.frame(version, receipt));
             if (error.isFatal) {
                 end();
             }
             return;
         }
-        if (answer.receipt != null) {
+        if (receipt != null) {
             connection
                     .output()
                     .answer(new StompFrameWriter("RECEIPT", version)
-                            .header("receipt-id", answer.receipt)
+                            .header("receipt-id", receipt)
                             .end());
         }
-        if (answer.then != null) {
-            answer.then.run();
+        if (then != null) {
+            then.run();
         }
     }
 
@@ -179,7 +148,7 @@ final class StompReplyQueue {
     private void end() {
         beginToEnd();
         hasEnded = true;
-        waiting.clear();
+        replies.discard();
         connection.close();
         onEnded.run();
     }
