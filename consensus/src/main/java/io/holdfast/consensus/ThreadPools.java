@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Makes pools of threads, prepares event loops for their stop, and passes tasks to pools that may have stopped. */
 public final class ThreadPools {
@@ -37,6 +38,25 @@ public final class ThreadPools {
         } catch (RejectedExecutionException stopped) {
             return false;
         }
+    }
+
+    /** Drops the tasks that {@link #tryExecute} cannot pass to the executor. */
+    public static Executor untilStopped(Executor executor) {
+        return task -> tryExecute(executor, task);
+    }
+
+    /** The result passes the task to the executor, unless it waits there already. All calls until the task starts cause one run. */
+    public static Runnable coalescing(Executor executor, Runnable task) {
+        AtomicBoolean isDue = new AtomicBoolean();
+        Runnable once = () -> {
+            isDue.set(false);
+            task.run();
+        };
+        return () -> {
+            if (!isDue.getAndSet(true)) {
+                executor.execute(once);
+            }
+        };
     }
 
     /** Closes a port, and lets its loops register the connections that it has accepted. A loop that shuts down logs each as a failure. */

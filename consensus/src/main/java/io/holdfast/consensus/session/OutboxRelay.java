@@ -2,6 +2,7 @@ package io.holdfast.consensus.session;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.internal.v1.OutboxRow;
 import io.holdfast.internal.v1.SessionStep;
 import io.holdfast.internal.v1.SessionStepResult;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +46,7 @@ final class OutboxRelay {
     private final SessionShard shard;
     private final OutboxWaits waits;
     private final Executor thread;
-    private final AtomicBoolean isLookDue = new AtomicBoolean();
+    private final Runnable workSoon;
     private Term current = new Term(0);
 
     /** What the leader of one term knows. */
@@ -91,19 +91,19 @@ final class OutboxRelay {
         this.shard = parts.shard();
         this.waits = waits;
         thread = MoreExecutors.newSequentialExecutor(parts.executor());
+        workSoon = ThreadPools.coalescing(thread, this::workWhileOpen);
     }
 
     /** Call when the outbox may have new messages, and regularly. */
     void look() {
-        if (isLookDue.compareAndSet(false, true)) {
-            thread.execute(() -> {
-                isLookDue.set(false);
-                try {
-                    work();
-                } catch (Refusal closedMeanwhile) {
-                    // The next leader continues.
-                }
-            });
+        workSoon.run();
+    }
+
+    private void workWhileOpen() {
+        try {
+            work();
+        } catch (Refusal closedMeanwhile) {
+            // The next leader continues.
         }
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
@@ -15,8 +16,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -45,8 +44,8 @@ public final class GatewayConnection {
     /** Requests that {@link #admit} has got, and that have neither started nor failed. */
     private final AtomicInteger unstarted = new AtomicInteger();
 
-    private final AtomicBoolean isSendDue = new AtomicBoolean();
-    private final Runnable sendSoon = this::sendSoon;
+    /** One task of the event loop sends all responses that are ready by then. */
+    private final Runnable sendSoon;
 
     // On the event loop.
     private final Deque<ClientRequest> unanswered = new ArrayDeque<>();
@@ -94,6 +93,7 @@ public final class GatewayConnection {
         this.login = new ConnectionLogin(socket, logins);
         this.rates = rates;
         this.inOrder = new SerialExecutor(executor);
+        this.sendSoon = ThreadPools.coalescing(task -> ThreadPools.tryExecute(channel.eventLoop(), task), this::send);
         Events events = new Events();
         this.frames = new IncomingFrames(socket, events);
         this.protocol = gateway.connected(this);
@@ -182,20 +182,6 @@ public final class GatewayConnection {
             request.response().completeExceptionally(e);
         } finally {
             request.bytes().release();
-        }
-    }
-
-    /** One task of the event loop sends all responses that are ready by then. */
-    private void sendSoon() {
-        if (isSendDue.compareAndSet(false, true)) {
-            try {
-                channel.eventLoop().execute(() -> {
-                    isSendDue.set(false);
-                    send();
-                });
-            } catch (RejectedExecutionException e) {
-                LOG.debug("the port has closed, and with it the connection", e);
-            }
         }
     }
 

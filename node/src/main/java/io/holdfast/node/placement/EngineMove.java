@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,7 @@ public final class EngineMove implements Closeable {
     private final NodeIdentity identity;
     private final ClusterState state;
     private final ScheduledExecutorService thread;
-    private final AtomicBoolean queued = new AtomicBoolean();
+    private final Runnable stepSoon;
     private final Runnable watcher = this::trigger;
     private volatile @Nullable ScheduledFuture<?> ticks;
     private volatile boolean isClosed;
@@ -48,6 +47,7 @@ public final class EngineMove implements Closeable {
         this.identity = identity;
         this.state = state;
         this.thread = thread;
+        this.stepSoon = ThreadPools.coalescing(ThreadPools.untilStopped(thread), this::step);
     }
 
     public HandOvers handOvers() {
@@ -60,11 +60,8 @@ public final class EngineMove implements Closeable {
     }
 
     private void trigger() {
-        if (state.image().engines().hasChanged() && queued.compareAndSet(false, true)) {
-            ThreadPools.tryExecute(thread, () -> {
-                queued.set(false);
-                step();
-            });
+        if (state.image().engines().hasChanged()) {
+            stepSoon.run();
         }
     }
 

@@ -1,13 +1,13 @@
 package io.holdfast.node.placement;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.replica.LocalReplicas;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.slf4j.Logger;
@@ -38,11 +38,7 @@ final class ReplicaDeletions {
     /** Has no effect if the replica is pending already. */
     void add(PartitionReplica replica) {
         if (pending.add(replica)) {
-            try {
-                deleters.execute(() -> delete(replica));
-            } catch (RejectedExecutionException e) {
-                LOG.debug("stopping");
-            }
+            ThreadPools.tryExecute(deleters, () -> delete(replica));
         }
     }
 

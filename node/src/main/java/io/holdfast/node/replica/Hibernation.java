@@ -1,5 +1,6 @@
 package io.holdfast.node.replica;
 
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -154,10 +154,6 @@ public final class Hibernation implements PartitionReplica.Activator {
     }
 
     private void run(Runnable task) {
-        try {
-            openers.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("stopping");
-        }
+        ThreadPools.tryExecute(openers, task);
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
@@ -33,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -277,11 +277,7 @@ public final class PeerWatch implements Closeable {
     }
 
     private void run(Runnable task) {
-        try {
-            blocking.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("stopping");
-        }
+        ThreadPools.tryExecute(blocking, task);
     }
 
     @Override

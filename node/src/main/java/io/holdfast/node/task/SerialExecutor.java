@@ -1,5 +1,6 @@
 package io.holdfast.node.task;
 
+import io.holdfast.consensus.ThreadPools;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -26,17 +27,7 @@ public class SerialExecutor implements Executor {
 
     /** The result runs the task on one of its calling threads. All calls during a run cause one more run together. */
     public static Runnable coalescing(Runnable task) {
-        SerialExecutor serial = new SerialExecutor(Runnable::run);
-        AtomicBoolean isDue = new AtomicBoolean();
-        Runnable once = () -> {
-            isDue.set(false);
-            task.run();
-        };
-        return () -> {
-            if (!isDue.getAndSet(true)) {
-                serial.run(once);
-            }
-        };
+        return ThreadPools.coalescing(new SerialExecutor(Runnable::run)::run, task);
     }
 
     /** Leaves the task to the pool, or to a thread that runs tasks already. */

@@ -1,6 +1,7 @@
 package io.holdfast.node.subject.service;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.log.follow.HomeReads;
@@ -18,7 +19,6 @@ import io.holdfast.v1.SubscribeResponse;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The Subscribe calls of a node. It passes the time and changes of homes on to them. Any thread. */
 final class SubscribeCalls implements AutoCloseable {
@@ -29,7 +29,7 @@ final class SubscribeCalls implements AutoCloseable {
     private final Set<SubscribeCall> calls = ConcurrentHashMap.newKeySet();
     private final RepeatedTask ticks;
     private final Runnable watcher = this::stateChanged;
-    private final AtomicBoolean isChangeDue = new AtomicBoolean();
+    private final Runnable checkSoon;
     private volatile MetadataImage seen;
     private volatile boolean isDraining;
 
@@ -45,6 +45,7 @@ final class SubscribeCalls implements AutoCloseable {
                 reads,
                 new PartitionEnds(reads, node.executor(), Timer.of(node.timer(), node.executor())));
         seen = node.state().image();
+        checkSoon = ThreadPools.coalescing(node.executor(), () -> calls.forEach(SubscribeCall::checkAgain));
         ticks = new RepeatedTask(
                 () -> calls.forEach(SubscribeCall::tick),
                 () -> !calls.isEmpty(),
@@ -73,11 +74,8 @@ final class SubscribeCalls implements AutoCloseable {
         MetadataImage image = shared.node.state().image();
         boolean concernsCalls = image.homes() != seen.homes();
         seen = image;
-        if (concernsCalls && !calls.isEmpty() && isChangeDue.compareAndSet(false, true)) {
-            shared.node.executor().execute(() -> {
-                isChangeDue.set(false);
-                calls.forEach(SubscribeCall::checkAgain);
-            });
+        if (concernsCalls && !calls.isEmpty()) {
+            checkSoon.run();
         }
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.protocols.rabbitmq.channel;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.storage.log.OffsetRange;
@@ -37,7 +38,7 @@ final class PartitionRelay {
     private final PartitionReplica replica;
     private final long term;
     private final Executor thread;
-    private final AtomicBoolean isStepDue = new AtomicBoolean();
+    private final Runnable stepSoon;
 
     private final Cursor main = new Cursor();
 
@@ -74,6 +75,7 @@ final class PartitionRelay {
         this.replica = replica;
         term = replica.group().term();
         thread = MoreExecutors.newSequentialExecutor(parts.node().executor());
+        stepSoon = ThreadPools.coalescing(thread, () -> step(false));
     }
 
     boolean hasEnded() {
@@ -84,12 +86,7 @@ final class PartitionRelay {
 
     /** Call when the partition has new records, and when the term has ended. */
     void wake() {
-        if (isStepDue.compareAndSet(false, true)) {
-            thread.execute(() -> {
-                isStepDue.set(false);
-                step(false);
-            });
-        }
+        stepSoon.run();
     }
 
     /** Repeats what has failed, and stores the progress. */

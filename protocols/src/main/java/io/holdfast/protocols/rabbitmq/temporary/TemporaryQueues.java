@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.ConsumerOptions;
@@ -26,11 +27,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All temporary AMQP and STOMP queues of the cluster, for the connections of this node. It keeps the messages of those that were declared
@@ -38,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * thread for one queue take effect in their order.
  */
 public final class TemporaryQueues implements QueueReader, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(TemporaryQueues.class);
     private static final long TICK_MS = 1_000;
 
     private final ClusterState state;
@@ -66,7 +63,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
             NodeContext node, NodeChannels channels, ApiServer server, Topology topology, DeadLetterRoute deadLetters) {
         this.topology = topology;
         state = node.state();
-        executor = untilStopped(node.executor());
+        executor = ThreadPools.untilStopped(node.executor());
         metrics = new TemporaryMetrics(node.metrics().registry());
         rows = new TopologyRows(node, topology);
         QueueClock clock = QueueClock.of(node.timer(), executor);
@@ -87,16 +84,6 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         ticks = new RepeatedTask(links::tick, links::hasLinks, TICK_MS, executor, node.timer());
         server.addOnEventLoops(links);
         topology.listen(listener);
-    }
-
-    private static Executor untilStopped(Executor pool) {
-        return task -> {
-            try {
-                pool.execute(task);
-            } catch (RejectedExecutionException e) {
-                LOG.debug("temporary queues do nothing more, because the node has stopped");
-            }
-        };
     }
 
     /** The future never fails. It completes up to a second late while the queue fills up faster than its consumers empty it. */

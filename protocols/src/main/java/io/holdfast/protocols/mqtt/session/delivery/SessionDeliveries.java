@@ -2,6 +2,7 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.DeliveryNodeServiceGrpc;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Delivers messages to the MQTT sessions of this node. It passes the time and changes of homes on to them. Any thread. */
@@ -44,7 +44,7 @@ public final class SessionDeliveries implements AutoCloseable {
     private final Set<SessionDelivery> sessions = ConcurrentHashMap.newKeySet();
     private final List<RepeatedTask> rounds;
     private final Runnable watcher = this::stateChanged;
-    private final AtomicBoolean isChangeDue = new AtomicBoolean();
+    private final Runnable checkSoon;
     private MetadataImage seen;
 
     /**
@@ -101,6 +101,7 @@ public final class SessionDeliveries implements AutoCloseable {
                                 (context, request) -> slowSessions(request))
                         .build());
         seen = resources.image();
+        checkSoon = ThreadPools.coalescing(node.executor(), () -> sessions.forEach(SessionDelivery::checkAgain));
         node.state().watch(watcher);
         rounds = List.of(
                 new RepeatedTask(this::tick, TICK_MS, node.executor(), node.timer()),
@@ -170,11 +171,8 @@ public final class SessionDeliveries implements AutoCloseable {
         MetadataImage image = resources.image();
         boolean concernsSessions = image.homes() != seen.homes();
         seen = image;
-        if (concernsSessions && !sessions.isEmpty() && isChangeDue.compareAndSet(false, true)) {
-            resources.node().executor().execute(() -> {
-                isChangeDue.set(false);
-                sessions.forEach(SessionDelivery::checkAgain);
-            });
+        if (concernsSessions && !sessions.isEmpty()) {
+            checkSoon.run();
         }
     }
 
