@@ -3,6 +3,7 @@ package io.holdfast.consensus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the cause of a failed future, and turns an exception into one. */
 public final class FutureFailures {
@@ -23,6 +24,15 @@ public final class FutureFailures {
             return call.get();
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Passes on the outcome of another future, as {@link CompletableFuture#whenComplete} reports it. */
+    public static <T> void completeOrFail(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(failure);
         }
     }
 }

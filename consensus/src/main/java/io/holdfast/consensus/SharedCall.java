@@ -47,11 +47,7 @@ public final class SharedCall<T> {
             if (waiting != null) {
                 start(waiting);
             }
-            if (failure == null) {
-                asked.complete(answer);
-            } else {
-                asked.completeExceptionally(failure);
-            }
+            FutureFailures.completeOrFail(asked, answer, failure);
         });
     }
 }

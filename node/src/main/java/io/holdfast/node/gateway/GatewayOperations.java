@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
@@ -78,11 +79,7 @@ public final class GatewayOperations {
 
     /** Makes a call with one response. Every failure is one of the future. */
     public <Q, R> CompletableFuture<R> call(RequestContext context, MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return unary(method).run(context, request);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return FutureFailures.caught(() -> unary(method).run(context, request));
     }
 
     /**
@@ -97,11 +94,7 @@ public final class GatewayOperations {
             MethodDescriptor<Q, ?> method,
             Q names,
             Function<RequestContext, CompletableFuture<T>> steps) {
-        try {
-            return steps.apply(guard.check(context, method, names));
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return FutureFailures.caught(() -> steps.apply(guard.check(context, method, names)));
     }
 
     /** Completes when the limits of its user permit a request that a gateway answers without a call. */

@@ -1,6 +1,7 @@
 package io.holdfast.node.log;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
@@ -70,17 +71,12 @@ public final class BackupOperations {
                     "send fewer batches at a time: the node is restoring too many",
                     RETRY_AFTER);
         }
-        CompletableFuture<Long> restored;
-        try {
-            restored = appends.restore(
-                    group,
-                    request.hasSkipFrom() ? request.getSkipFrom() : null,
-                    request.getFirstOffset(),
-                    request.getAppendTimeMs(),
-                    batches(request));
-        } catch (RuntimeException e) {
-            restored = CompletableFuture.failedFuture(e);
-        }
+        CompletableFuture<Long> restored = FutureFailures.caught(() -> appends.restore(
+                group,
+                request.hasSkipFrom() ? request.getSkipFrom() : null,
+                request.getFirstOffset(),
+                request.getAppendTimeMs(),
+                batches(request)));
         return restored.whenComplete((end, failure) -> room.release())
                 .thenApply(end -> RestoreBatchesResponse.newBuilder()
                         .setHeader(node.headers().header())

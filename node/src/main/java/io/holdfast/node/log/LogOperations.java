@@ -11,6 +11,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.internal.v1.ProducerBatch;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Errors;
@@ -209,13 +210,11 @@ public final class LogOperations {
         for (TopicPartition partition : request.getPartitionsList()) {
             lookups.add(lookup(context, request, partition));
         }
-        return CompletableFuture.allOf(lookups.toArray(CompletableFuture[]::new))
-                .thenApply(ok -> {
-                    LookupOffsetsResponse.Builder response = LookupOffsetsResponse.newBuilder()
-                            .setHeader(node.headers().header());
-                    lookups.forEach(lookup -> response.addOffsets(lookup.join()));
-                    return response.build();
-                });
+        return GrpcFutures.all(lookups)
+                .thenApply(offsets -> LookupOffsetsResponse.newBuilder()
+                        .setHeader(node.headers().header())
+                        .addAllOffsets(offsets)
+                        .build());
     }
 
     /** The end offset of each partition of a topic. Retries while a partition has no leader, and fails if it still has none then. */

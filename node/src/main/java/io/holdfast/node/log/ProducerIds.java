@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.AllocateProducerIdsCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -80,13 +81,7 @@ public final class ProducerIds {
             }
             for (CompletableFuture<Producer> one : served) {
                 if (failure == null) {
-                    open("").whenComplete((producer, e) -> {
-                        if (e == null) {
-                            one.complete(producer);
-                        } else {
-                            one.completeExceptionally(e);
-                        }
-                    });
+                    open("").whenComplete((producer, e) -> FutureFailures.completeOrFail(one, producer, e));
                 } else {
                     one.completeExceptionally(failure);
                 }

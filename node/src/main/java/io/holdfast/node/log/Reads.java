@@ -2,6 +2,7 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -188,13 +189,7 @@ public final class Reads {
                 TimeUnit.NANOSECONDS);
         barrier.whenComplete((ok, failure) -> {
             late.cancel(false);
-            executor.execute(() -> {
-                if (failure == null) {
-                    result.complete(null);
-                } else {
-                    result.completeExceptionally(failure);
-                }
-            });
+            executor.execute(() -> FutureFailures.completeOrFail(result, null, failure));
         });
         return result;
     }

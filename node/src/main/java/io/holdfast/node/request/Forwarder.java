@@ -286,13 +286,7 @@ public final class Forwarder {
 
         @Override
         public void run() {
-            CompletableFuture<T> answer;
-            try {
-                answer = once();
-            } catch (RuntimeException e) {
-                answer = CompletableFuture.failedFuture(e);
-            }
-            answer.whenComplete((value, failure) -> {
+            FutureFailures.caught(this::once).whenComplete((value, failure) -> {
                 if (failure == null) {
                     result.complete(value);
                 } else if (mayRetry(failure)) {

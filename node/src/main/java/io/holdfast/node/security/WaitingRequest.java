@@ -1,5 +1,6 @@
 package io.holdfast.node.security;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
@@ -41,13 +42,7 @@ final class WaitingRequest<R> implements OpenCall {
 
     /** The response of the operation or the refusal, whichever comes first. */
     CompletableFuture<R> answeredBy(CompletableFuture<R> operation) {
-        operation.whenComplete((result, failure) -> {
-            if (failure == null) {
-                response.complete(result);
-            } else {
-                response.completeExceptionally(failure);
-            }
-        });
+        operation.whenComplete((result, failure) -> FutureFailures.completeOrFail(response, result, failure));
         return response;
     }
 

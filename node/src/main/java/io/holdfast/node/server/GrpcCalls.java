@@ -16,6 +16,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.ApiService;
@@ -188,11 +189,7 @@ final class GrpcCalls {
     }
 
     private static <Q, R> CompletableFuture<R> response(ApiService.Unary<Q, R> one, RequestContext context, Q request) {
-        try {
-            return one.operation().run(context, request);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return FutureFailures.caught(() -> one.operation().run(context, request));
     }
 
     private <R> void answer(StreamObserver<R> to, boolean isRead, GrpcDialect dialect, CompletableFuture<R> response) {

@@ -44,6 +44,7 @@ import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.placement.HandOvers;
 import io.holdfast.node.replica.Hibernation;
 import io.holdfast.node.replica.LocalReplicas;
@@ -256,12 +257,9 @@ public final class NodeOperations {
         for (ByteString id : request.getGroupIdsList()) {
             activated.add(groups.onActivate(group(id)));
         }
-        return CompletableFuture.allOf(activated.toArray(CompletableFuture[]::new))
-                .thenApply(ok -> {
-                    ActivateGroupsResponse.Builder response = ActivateGroupsResponse.newBuilder();
-                    activated.forEach(one -> response.addGroups(one.join()));
-                    return response.build();
-                });
+        return GrpcFutures.all(activated)
+                .thenApply(all ->
+                        ActivateGroupsResponse.newBuilder().addAllGroups(all).build());
     }
 
     private CompletableFuture<StandForElectionResponse> standForElection(

@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.http;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.Errors;
@@ -94,12 +95,8 @@ final class ClusterFollow {
         }
         ListEventsRequest request =
                 ListEventsRequest.newBuilder().setAfter(after).setWait(WAIT).build();
-        CompletableFuture<ListEventsResponse> response;
-        try {
-            response = list.run(context.withDeadline(RequestContext.DEADLINE_DEFAULT), request);
-        } catch (RuntimeException e) {
-            response = CompletableFuture.failedFuture(e);
-        }
+        CompletableFuture<ListEventsResponse> response =
+                FutureFailures.caught(() -> list.run(context.withDeadline(RequestContext.DEADLINE_DEFAULT), request));
         response.whenCompleteAsync(
                 (found, failure) -> {
                     if (failure == null) {

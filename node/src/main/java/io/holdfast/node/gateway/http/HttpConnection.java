@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.http;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.RequestBody;
 import io.netty.channel.Channel;
@@ -195,12 +196,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void run(Pages.Opened request, byte[] whole) {
-        CompletableFuture<Answer> answer;
-        try {
-            answer = request.answer().apply(whole);
-        } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
+        CompletableFuture<Answer> answer =
+                FutureFailures.caught(() -> request.answer().apply(whole));
         answer.whenComplete((found, failure) ->
                 channel.eventLoop().execute(() -> answer(failure == null ? found : refusal(failure))));
     }

@@ -1,6 +1,7 @@
 package io.holdfast.node.subject.service;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
@@ -48,12 +49,11 @@ public final class SubjectServices implements AutoCloseable {
         RouterSession session = router.open(() -> context, RouterSession.Listener.NONE);
         List<CompletableFuture<MessageResult>> results =
                 request.getRecordsList().stream().map(session::publishAwaited).toList();
-        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        return GrpcFutures.all(results)
                 .whenComplete((ok, failure) -> session.close())
-                .thenApply(ok -> PublishMessagesResponse.newBuilder()
+                .thenApply(all -> PublishMessagesResponse.newBuilder()
                         .setHeader(node.headers().header())
-                        .addAllResults(
-                                results.stream().map(CompletableFuture::join).toList())
+                        .addAllResults(all)
                         .build());
     }
 

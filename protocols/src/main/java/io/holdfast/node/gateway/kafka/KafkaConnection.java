@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.ClientRequest;
 import io.holdfast.node.gateway.GatewayConnection;
@@ -141,13 +142,8 @@ final class KafkaConnection implements GatewayConnection.Protocol {
             Supplier<CompletableFuture<@Nullable ByteBuf>> answer =
                     () -> calls.answer(this, request, frame.memory()).thenCompose(body -> counted(request, body));
             (request.api().lists() ? frame.memory().whenFits(answer) : answer.get())
-                    .whenComplete((response, failure) -> {
-                        if (failure != null) {
-                            frame.response().completeExceptionally(failure);
-                        } else {
-                            frame.response().complete(response);
-                        }
-                    });
+                    .whenComplete(
+                            (response, failure) -> FutureFailures.completeOrFail(frame.response(), response, failure));
         } catch (RuntimeException | Error e) { // whatever it is, the client must not wait
             frame.response().completeExceptionally(e);
         }

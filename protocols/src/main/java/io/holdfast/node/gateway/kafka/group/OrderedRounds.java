@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import io.holdfast.consensus.FutureFailures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,19 +22,8 @@ final class OrderedRounds<T> {
 
     private record Action<T>(Supplier<CompletableFuture<T>> start, CompletableFuture<T> result) {
         void run() {
-            CompletableFuture<T> started;
-            try {
-                started = start.get();
-            } catch (RuntimeException e) {
-                started = CompletableFuture.failedFuture(e);
-            }
-            started.whenComplete((ok, failure) -> {
-                if (failure == null) {
-                    result.complete(ok);
-                } else {
-                    result.completeExceptionally(failure);
-                }
-            });
+            FutureFailures.caught(start)
+                    .whenComplete((ok, failure) -> FutureFailures.completeOrFail(result, ok, failure));
         }
     }
 
