@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 /** The remaining work of all groups. */
 @Command(
         name = "backlogs",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows how many records each queue group and consumer group has not finished, most first.",
             "The values are as of the last ten seconds.",
@@ -36,7 +35,7 @@ final class BacklogsCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             defaultValue = "table",
             description = "table, or json: one object per group and line. Default: ${DEFAULT-VALUE}.")
-    MetricsCommand.Form output = MetricsCommand.Form.table;
+    OutputForm output = OutputForm.table;
 
     @Override
     public Integer call() throws JsonProcessingException {
@@ -45,7 +44,7 @@ final class BacklogsCommand implements Callable<Integer> {
             List<Backlog> groups = backlogs.groups().stream()
                     .sorted(Comparator.comparingLong(Backlog::records).reversed())
                     .toList();
-            if (output == MetricsCommand.Form.json) {
+            if (output == OutputForm.json) {
                 printJson(groups);
             } else {
                 printTable(groups);

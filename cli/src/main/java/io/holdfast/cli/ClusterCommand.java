@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,25 +22,15 @@ import picocli.CommandLine.Option;
 /** Commands about the whole cluster. */
 @Command(
         name = "cluster",
-        mixinStandardHelpOptions = true,
         subcommands = {MetricsCommand.class, BacklogsCommand.class, EngineCommand.class, RecoverCommand.class},
         addMethodSubcommands = false,
         description =
                 "Shows the state, the load and the events of the cluster, changes its engine, and completes upgrades.")
-final class ClusterCommand implements Runnable {
+final class ClusterCommand extends CommandGroup {
     private static final Duration EVENT_WAIT = Duration.ofSeconds(3);
     private static final int ENGINE_MOVES_LEVEL = 2;
 
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Shows nodes, leaders and replicas.",
                 "",
@@ -125,7 +114,6 @@ final class ClusterCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Enables the features of a new version. Run it after all nodes run that version.",
                 "Before this you can go back to the previous version; afterwards you cannot."
@@ -148,9 +136,7 @@ final class ClusterCommand implements Runnable {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Shows the latest events of the cluster with their reasons, oldest first.")
+    @Command(description = "Shows the latest events of the cluster with their reasons, oldest first.")
     int events(
             @Mixin ConnectOptions connect,
             @Option(

@@ -31,7 +31,6 @@ import picocli.CommandLine.Spec;
 /** Prints records. */
 @Command(
         name = "consume",
-        mixinStandardHelpOptions = true,
         description = {
             "Prints the records of a topic. The records of each partition are in order.",
             "",

@@ -4,7 +4,6 @@ import io.holdfast.cli.Contexts.Context;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -12,7 +11,6 @@ import picocli.CommandLine.Parameters;
 /** Names for clusters. */
 @Command(
         name = "context",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = {
             "Stores the address and certificates of a cluster under a name, so that commands need no --address or"
@@ -22,18 +20,8 @@ import picocli.CommandLine.Parameters;
             "  holdfast topic list                         # of the current context",
             "  holdfast topic list --context staging"
         })
-final class ContextCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Adds or replaces a context. The first context becomes the current one.")
+final class ContextCommand extends CommandGroup {
+    @Command(description = "Adds or replaces a context. The first context becomes the current one.")
     int add(
             @Parameters(paramLabel = "NAME", description = "Name of the context.") String name,
             @Option(
@@ -63,7 +51,7 @@ final class ContextCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Selects the context that commands use by default.")
+    @Command(description = "Selects the context that commands use by default.")
     int use(@Parameters(paramLabel = "NAME") String name) throws IOException {
         Contexts contexts = Contexts.load();
         contexts.use(name);
@@ -72,13 +60,13 @@ final class ContextCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists all contexts. * marks the current one.")
+    @Command(description = "Lists all contexts. * marks the current one.")
     int list() throws IOException {
         print(Contexts.load());
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Removes a context. This does not change the cluster.")
+    @Command(description = "Removes a context. This does not change the cluster.")
     int remove(@Parameters(paramLabel = "NAME") String name) throws IOException {
         Contexts contexts = Contexts.load();
         contexts.remove(name);

@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 /** One node for development. */
 @Command(
         name = "dev",
-        mixinStandardHelpOptions = true,
         description = {
             "Runs one node for development. It is ready in seconds.",
             "",

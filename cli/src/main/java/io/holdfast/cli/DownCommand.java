@@ -10,7 +10,6 @@ import picocli.CommandLine.Option;
 /** Stops a local cluster. */
 @Command(
         name = "down",
-        mixinStandardHelpOptions = true,
         description = "Stops the cluster that holdfast up started. Keeps its data unless --delete is given.")
 final class DownCommand implements Callable<Integer> {
     @Option(

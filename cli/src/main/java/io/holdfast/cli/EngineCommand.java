@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** Shows and changes the engine of partitions. */
 @Command(
         name = "engine",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows the engine of the partitions, or moves all partitions to another one while clients work.",
             "",
@@ -55,7 +54,7 @@ final class EngineCommand implements Callable<Integer> {
             defaultValue = "table",
             description = "table, or json: one object with the plan, or with the state when the command ends. Default:"
                     + " ${DEFAULT-VALUE}.")
-    MetricsCommand.Form output = MetricsCommand.Form.table;
+    OutputForm output = OutputForm.table;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -141,6 +140,6 @@ final class EngineCommand implements Callable<Integer> {
     }
 
     private boolean isJson() {
-        return output == MetricsCommand.Form.json;
+        return output == OutputForm.json;
     }
 }

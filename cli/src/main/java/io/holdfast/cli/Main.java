@@ -32,11 +32,12 @@ import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Entry point. Exit codes: 0 success, 1 failure, 2 wrong usage, 3 wrong configuration. */
 @Command(
         name = "holdfast",
-        mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         description = {
             "A message log that stores every acknowledged record on the disks of a majority of replicas.",
@@ -50,7 +51,7 @@ import picocli.CommandLine.HelpCommand;
             ""
         },
         footer = {"", "Help for a command: holdfast COMMAND --help"})
-public final class Main implements Runnable {
+public final class Main extends CommandGroup {
     /** gRPC logs each failed attempt to connect with a stack trace. The call then fails with the same reason, which commands print once. */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
@@ -98,14 +99,6 @@ public final class Main implements Runnable {
             ScrubCommand.class,
             DoctorCommand.class,
             BenchCommand.class);
-
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
 
     public static void main(String[] args) {
         // Libraries also format numbers in names and settings. These must not depend on the user's locale.
@@ -159,8 +152,25 @@ public final class Main implements Runnable {
         commands.setExpandAtFiles(false)
                 .setParameterExceptionHandler((wrong, arguments) -> Failures.refuse(wrong))
                 .setExecutionExceptionHandler((failure, command, parsed) -> Failures.explain(failure, command));
+        addHelpOptions(commands);
         Arguments.register(commands);
         return commands;
+    }
+
+    /** Picocli's own mixin cannot be added afterwards: a command method would get the wrong arguments. */
+    private static void addHelpOptions(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        if (!spec.helpCommand()) {
+            spec.addOption(OptionSpec.builder("-h", "--help")
+                    .usageHelp(true)
+                    .description("Show this help message and exit.")
+                    .build());
+            spec.addOption(OptionSpec.builder("-V", "--version")
+                    .versionHelp(true)
+                    .description("Print version information and exit.")
+                    .build());
+        }
+        command.getSubcommands().values().forEach(Main::addHelpOptions);
     }
 
     private static List<Class<?>> commands(String name) {

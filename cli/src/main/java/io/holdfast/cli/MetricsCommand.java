@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 /** The load of each node in the last hour. */
 @Command(
         name = "metrics",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows the load of each node in the last hour: what it wrote and read, and what it used.",
             "Nodes forget these values when they restart.",
@@ -26,11 +25,6 @@ import picocli.CommandLine.Option;
             "Exit code 1 if a node does not answer."
         })
 final class MetricsCommand implements Callable<Integer> {
-    enum Form {
-        table,
-        json
-    }
-
     @Mixin
     ConnectOptions connect = new ConnectOptions();
 
@@ -40,13 +34,13 @@ final class MetricsCommand implements Callable<Integer> {
             description =
                     "table: a bar for every 2 minutes, with its highest value. json: one object per node and line,"
                             + " with all values. Default: ${DEFAULT-VALUE}.")
-    Form output = Form.table;
+    OutputForm output = OutputForm.table;
 
     @Override
     public Integer call() throws JsonProcessingException {
         try (HoldfastClient client = connect.connect()) {
             List<NodeMetrics> nodes = client.cluster().metrics();
-            if (output == Form.json) {
+            if (output == OutputForm.json) {
                 printJson(nodes);
             } else {
                 printTable(nodes);

@@ -10,7 +10,6 @@ import io.holdfast.client.TopicPartition;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,7 +18,6 @@ import picocli.CommandLine.Parameters;
 /** Nodes of the cluster. */
 @Command(
         name = "node",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         subcommands = NodeRecoverCommand.class,
         description = {
@@ -28,17 +26,9 @@ import picocli.CommandLine.Parameters;
             "To add a node, start it with cluster.initial-nodes naming nodes of the cluster. The cluster then moves"
                     + " replicas to it. To add a node on this machine: holdfast up --nodes N"
         })
-final class NodeCommand implements Runnable {
+final class NodeCommand extends CommandGroup {
     private static final long POLL_MS = 500;
     private static final int SHOWN_MAX = 50;
-
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
 
     /** Options of commands that move replicas. */
     static final class MoveOptions {
@@ -50,7 +40,6 @@ final class NodeCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Shows the state and the replicas of each node. METADATA: whether the node votes on"
                     + " metadata or only follows.")
     int list(@Mixin ConnectOptions connect) {
@@ -75,16 +64,12 @@ final class NodeCommand implements Runnable {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Stops the assignment of new replicas to a node. The node keeps its present replicas.")
+    @Command(description = "Stops the assignment of new replicas to a node. The node keeps its present replicas.")
     int cordon(@Mixin ConnectOptions connect, @Parameters(paramLabel = "NODE") int node) {
         return set(connect, node, NodeState.CORDONED, "node " + node + " gets no new replicas");
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Makes a node active again after cordon, drain or an unfinished remove.")
+    @Command(description = "Makes a node active again after cordon, drain or an unfinished remove.")
     int uncordon(@Mixin ConnectOptions connect, @Parameters(paramLabel = "NODE") int node) {
         return set(connect, node, NodeState.ACTIVE, "node " + node + " is active");
     }
@@ -98,7 +83,6 @@ final class NodeCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Moves all replicas of a node to other nodes, leaders first, and waits until this is done.",
                 "The node stays in the cluster, but gets no new replicas until: holdfast node uncordon NODE",
@@ -113,7 +97,6 @@ final class NodeCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Moves all replicas of a node to other nodes, and then removes the node from the cluster. Its"
                         + " process stops and cannot rejoin with its data.",
@@ -129,7 +112,6 @@ final class NodeCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Removes a node after another node has joined to replace it.",
                 "The same as remove, but refused unless NEW is up, active and part of the cluster."

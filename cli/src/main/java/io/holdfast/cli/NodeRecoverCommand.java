@@ -13,7 +13,6 @@ import picocli.CommandLine.Parameters;
 /** Recovers the metadata from the data directory of a stopped node. */
 @Command(
         name = "recover",
-        mixinStandardHelpOptions = true,
         description = {
             "Recovers the metadata after most of the nodes that vote on them are lost for good. Works on the data directory of a stopped node. Without --yes it only prints the plan.",
             "",

@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
 /** Sends lines as records. */
 @Command(
         name = "produce",
-        mixinStandardHelpOptions = true,
         description = {
             "Sends each line of standard input, or of a file, as a record. Ends when all records are acknowledged,"
                     + " which means that a majority of replicas has them on disk.",

@@ -30,7 +30,6 @@ import picocli.CommandLine.Spec;
 /** Publishes a text, or lines, to a subject. */
 @Command(
         name = "publish",
-        mixinStandardHelpOptions = true,
         description = {
             "Publishes a text, or each line of standard input, to a subject. If a topic claims the subject, it stores"
                     + " the messages. Otherwise only the present subscribers get them. Standard error says which.",

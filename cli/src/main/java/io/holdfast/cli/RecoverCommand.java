@@ -14,7 +14,6 @@ import picocli.CommandLine.Option;
 /** Continues partitions that have lost their majority. */
 @Command(
         name = "recover",
-        mixinStandardHelpOptions = true,
         description = {
             "Continues partitions that have lost most of their replicas for good, from the best survivor. Shows what may be lost, and asks first.",
             "",
@@ -59,7 +58,7 @@ final class RecoverCommand implements Callable<Integer> {
             defaultValue = "table",
             description =
                     "table, or json: one object with the plan and the result, which needs --plan or --yes. Default: ${DEFAULT-VALUE}.")
-    MetricsCommand.Form output = MetricsCommand.Form.table;
+    OutputForm output = OutputForm.table;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -124,6 +123,6 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private boolean isJson() {
-        return output == MetricsCommand.Form.json;
+        return output == OutputForm.json;
     }
 }

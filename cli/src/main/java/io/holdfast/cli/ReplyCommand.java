@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** Answers requests. */
 @Command(
         name = "reply",
-        mixinStandardHelpOptions = true,
         description = {
             "Answers and prints the requests whose subject matches a filter, until you press Ctrl-C.",
             "",

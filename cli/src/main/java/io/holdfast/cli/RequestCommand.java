@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 /** Sends a request, and prints the reply. */
 @Command(
         name = "request",
-        mixinStandardHelpOptions = true,
         description = {
             "Publishes a request to a subject, and prints the first reply. See holdfast reply.",
             "",

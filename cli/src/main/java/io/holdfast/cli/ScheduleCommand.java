@@ -7,31 +7,17 @@ import io.holdfast.client.ScheduledPage;
 import io.holdfast.client.ScheduledRecord;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Scheduled records of a topic. */
-@Command(
-        name = "schedule",
-        mixinStandardHelpOptions = true,
-        description = "Lists and cancels records that were produced with --delay or --deliver-at.")
-final class ScheduleCommand implements Runnable {
+@Command(name = "schedule", description = "Lists and cancels records that were produced with --delay or --deliver-at.")
+final class ScheduleCommand extends CommandGroup {
     private static final int PAGE = 500;
 
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Lists the scheduled records of a topic, the next one first.")
+    @Command(description = "Lists the scheduled records of a topic, the next one first.")
     int list(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -65,7 +51,6 @@ final class ScheduleCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Cancels scheduled records, so that they are never added to the topic.",
                 "Exit code 1 if a record was already delivered or cancelled, or does not exist."

@@ -14,7 +14,6 @@ import picocli.CommandLine.Option;
 /** Compares all data on disk with its checksums. */
 @Command(
         name = "scrub",
-        mixinStandardHelpOptions = true,
         description = {
             "Makes every node compare all its data on disk with checksums, and waits for the result.",
             "",

@@ -23,7 +23,6 @@ import picocli.CommandLine.Option;
 /** Runs a node in this process. */
 @Command(
         name = "server",
-        mixinStandardHelpOptions = true,
         description = {
             "Runs one node in this process until SIGTERM or Ctrl-C.",
             "",

@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 /** Prints the messages of subjects. */
 @Command(
         name = "subscribe",
-        mixinStandardHelpOptions = true,
         description = {
             "Prints the messages whose subject matches a filter, until you press Ctrl-C.",
             "",

@@ -20,7 +20,6 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,21 +28,10 @@ import picocli.CommandLine.Parameters;
 /** Topics. */
 @Command(
         name = "topic",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = "Creates, lists, describes, changes, trims and deletes topics.")
-final class TopicCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Creates a topic. Returns when all its partitions accept records.")
+final class TopicCommand extends CommandGroup {
+    @Command(description = "Creates a topic. Returns when all its partitions accept records.")
     int create(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC", description = "Name: 1 to 249 characters of a-z A-Z 0-9 . _ -")
@@ -75,7 +63,6 @@ final class TopicCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Changes the settings of a topic. Settings that are not given stay as they are.",
                 "New replicas are copied in the background: see holdfast node list. A new partition takes over half"
@@ -117,7 +104,7 @@ final class TopicCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists topics with their partitions and replicas.")
+    @Command(description = "Lists topics with their partitions and replicas.")
     int list(
             @Mixin ConnectOptions connect,
             @Parameters(
@@ -140,7 +127,6 @@ final class TopicCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Shows the settings of a topic, and the leader, replicas, offsets and size of each partition."
                     + " END is the end for readers. A line after the table names each open transaction that holds it back,"
                     + " and each partition with replicas that are not in sync.")
@@ -228,9 +214,7 @@ final class TopicCommand implements Runnable {
         }
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Deletes a topic and all its records. This cannot be undone.")
+    @Command(description = "Deletes a topic and all its records. This cannot be undone.")
     int delete(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -252,7 +236,6 @@ final class TopicCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Deletes the records of a partition before an offset, and frees their space. This cannot"
                     + " be undone.")
     int trim(

@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 /** Starts a cluster on this machine. */
 @Command(
         name = "up",
-        mixinStandardHelpOptions = true,
         description = {
             "Starts a cluster on this machine, with one process per node. Returns when all nodes are ready.",
             "",

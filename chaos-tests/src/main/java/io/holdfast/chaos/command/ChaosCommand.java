@@ -1,14 +1,11 @@
 package io.holdfast.chaos.command;
 
-import io.holdfast.cli.Output;
+import io.holdfast.cli.CommandGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Fault injection from the command line. */
 @Command(
         name = "chaos",
-        mixinStandardHelpOptions = true,
         description = {
             "Starts a cluster of its own, injects faults while clients use it, and checks that no acknowledged record"
                     + " is lost, duplicated or reordered.",
@@ -22,12 +19,4 @@ import picocli.CommandLine.Spec;
                     + " changed."
         },
         subcommands = {ChaosRunCommand.class, ChaosListCommand.class})
-final class ChaosCommand implements Runnable {
-    @Spec
-    CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-}
+final class ChaosCommand extends CommandGroup {}

@@ -9,10 +9,7 @@ import java.util.TreeSet;
 import picocli.CommandLine.Command;
 
 /** Lists the scenarios. */
-@Command(
-        name = "list",
-        mixinStandardHelpOptions = true,
-        description = "Lists the scenarios, and which faults each needs.")
+@Command(name = "list", description = "Lists the scenarios, and which faults each needs.")
 final class ChaosListCommand implements Runnable {
     @Override
     public void run() {

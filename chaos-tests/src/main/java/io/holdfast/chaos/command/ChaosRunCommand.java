@@ -32,7 +32,6 @@ import picocli.CommandLine.Spec;
 /** Runs scenarios one after the other. Each has its own process, and its own network namespaces if they are available. */
 @Command(
         name = "run",
-        mixinStandardHelpOptions = true,
         description = {
             "Runs scenarios, each on a new cluster, and writes a report for each.",
             "Exit code 1 if a scenario failed, or had too few faults or operations to judge it."

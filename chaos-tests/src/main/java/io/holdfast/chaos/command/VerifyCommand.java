@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
 /** Checks histories, also those of other systems. */
 @Command(
         name = "verify",
-        mixinStandardHelpOptions = true,
         description = {
             "Checks histories: the requests of clients and the responses that they got. Finds lost, duplicated and"
                     + " reordered records, and stale reads.",

@@ -3,6 +3,7 @@ package io.holdfast.cli.backup;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.AnyReplicaOption;
 import io.holdfast.cli.Arguments;
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
@@ -15,7 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,25 +24,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backup",
         subcommands = BackupKeyCommand.class,
-        mixinStandardHelpOptions = true,
         description = {
             "Copies the records, groups, exchanges, sessions and settings of a cluster to a folder or an S3 bucket, and restores them.",
             "Each backup copies only the records that earlier backups in the folder do not have."
         })
-public final class BackupCommand implements Runnable {
+public final class BackupCommand extends CommandGroup {
     private static final long FILE_BYTES_MAX = 256L << 20;
 
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Backs up the whole cluster while it runs. Run it as often as you like.")
+    @Command(description = "Backs up the whole cluster while it runs. Run it as often as you like.")
     int create(
             @Mixin ConnectOptions connect,
             @Mixin AnyReplicaOption anyReplica,
@@ -97,7 +86,7 @@ public final class BackupCommand implements Runnable {
         return snapshot.topics().stream().mapToLong(TopicPart::records).sum();
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists the backups in a folder.")
+    @Command(description = "Lists the backups in a folder.")
     int list(@Mixin PlaceOptions place, @Mixin Listing listing) throws IOException {
         try (BackupStore store = place.open()) {
             BackupFolder backups = BackupFolder.open(store);
@@ -152,7 +141,6 @@ public final class BackupCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Checks the backups in a folder as a restore does, and compares all their files with their checksums.",
                 "Exit code 1 if a file is damaged or missing. The output names it."
@@ -181,7 +169,6 @@ public final class BackupCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Restores a backup into a cluster: settings, records with their offsets and times, group positions,"
                         + " snapshots, scheduled records, exchanges with their queues, and the sessions and retained messages of"

@@ -1,27 +1,16 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.Output;
 import java.io.IOException;
 import java.nio.file.Path;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Key files for encrypted backups. */
-@Command(
-        name = "key",
-        mixinStandardHelpOptions = true,
-        description = "Creates and rotates the keys of encrypted backups.")
-final class BackupKeyCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(mixinStandardHelpOptions = true, description = "Writes a new key file, for --key-file.")
+@Command(name = "key", description = "Creates and rotates the keys of encrypted backups.")
+final class BackupKeyCommand extends CommandGroup {
+    @Command(description = "Writes a new key file, for --key-file.")
     int create(@Parameters(paramLabel = "FILE", description = "The key file. It must not exist.") Path file)
             throws IOException {
         BackupKey key = BackupKey.random();
@@ -31,9 +20,7 @@ final class BackupKeyCommand implements Runnable {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Adds a key for new files. The older keys stay, because older files need them.")
+    @Command(description = "Adds a key for new files. The older keys stay, because older files need them.")
     int rotate(@Parameters(paramLabel = "FILE", description = "The key file.") Path file) throws IOException {
         BackupKey key = BackupKey.random();
         key.addTo(file);

@@ -33,11 +33,7 @@ final class DeclarationRestore {
     /** With single topics come their queues, the bindings to these queues, and the sources of these bindings. */
     static DeclarationRestore of(RestoreChoice choice) {
         DeclarationRestore restore = new DeclarationRestore();
-        Declarations saved = Declarations.none();
-        ObjectNode namespaces = choice.groups().namespaces();
-        if (namespaces != null) {
-            DeclarationText.read(namespaces, "the backup of " + choice.groups().time(), saved);
-        }
+        Declarations saved = savedIn(choice.groups());
         if (choice.isWhole()) {
             restore.chosen.namespaces().addAll(saved.namespaces());
             saved.exchanges().values().forEach(restore.chosen::add);
@@ -55,6 +51,15 @@ final class DeclarationRestore {
             }
         }
         return restore;
+    }
+
+    static Declarations savedIn(Snapshot backup) {
+        Declarations all = Declarations.none();
+        ObjectNode namespaces = backup.namespaces();
+        if (namespaces != null) {
+            DeclarationText.read(namespaces, "the backup of " + backup.time(), all);
+        }
+        return all;
     }
 
     private void choose(QueueGroupPart group, RestoreChoice choice, Declarations saved) {

@@ -280,8 +280,8 @@ final class PointInTime {
 
     /** Those of the earlier backup, and the queues of new topics with their bindings and exchanges. */
     private ObjectNode declarations(List<QueueGroupPart> newGroups) {
-        Declarations all = declarations(earlier);
-        Declarations after = declarations(later);
+        Declarations all = DeclarationRestore.savedIn(earlier);
+        Declarations after = DeclarationRestore.savedIn(later);
         Set<Name> queues = newGroups.stream()
                 .map(QueueGroupPart::queue)
                 .filter(Objects::nonNull)
@@ -300,14 +300,5 @@ final class PointInTime {
             }
         }
         return DeclarationText.json(all);
-    }
-
-    private static Declarations declarations(Snapshot backup) {
-        Declarations all = Declarations.none();
-        ObjectNode namespaces = backup.namespaces();
-        if (namespaces != null) {
-            DeclarationText.read(namespaces, "the backup of " + backup.time(), all);
-        }
-        return all;
     }
 }

@@ -13,6 +13,7 @@ import io.holdfast.bench.ProduceLoad;
 import io.holdfast.bench.QueueTarget;
 import io.holdfast.bench.RebalanceLoad;
 import io.holdfast.bench.Target;
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Progress;
@@ -26,15 +27,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Loads on a running cluster. */
 @Command(
         name = "bench",
-        mixinStandardHelpOptions = true,
         description = {
             "Runs a load on a cluster, and reports its throughput, latency and use of resources.",
             "",
@@ -42,21 +40,10 @@ import picocli.CommandLine.Spec;
             "  holdfast bench produce --batch-size 1048576",
             "  holdfast bench e2e --rate 1000 --plot latency.svg"
         })
-public final class BenchCommand implements Runnable {
+public final class BenchCommand extends CommandGroup {
     private static final int EXIT_FAILED = 1;
 
-    @Spec
-    CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            name = "produce",
-            mixinStandardHelpOptions = true,
-            description = "One producer sends as fast as possible, or at --rate.")
+    @Command(name = "produce", description = "One producer sends as fast as possible, or at --rate.")
     int produce(@Mixin ConnectOptions connect, @Mixin LoadOptions load, @Mixin ReportOptions report) throws Exception {
         return measure(
                 connect,
@@ -68,7 +55,6 @@ public final class BenchCommand implements Runnable {
 
     @Command(
             name = "consume",
-            mixinStandardHelpOptions = true,
             description = {
                 "One consumer reads a topic from its start, as fast as possible.",
                 "",
@@ -98,7 +84,6 @@ public final class BenchCommand implements Runnable {
 
     @Command(
             name = "e2e",
-            mixinStandardHelpOptions = true,
             description = "A producer and a consumer run in one process. Latency is the time from when a record was due"
                     + " until the consumer had it.")
     int endToEnd(@Mixin ConnectOptions connect, @Mixin LoadOptions load, @Mixin ReportOptions report) throws Exception {
@@ -112,7 +97,6 @@ public final class BenchCommand implements Runnable {
 
     @Command(
             name = "queue",
-            mixinStandardHelpOptions = true,
             description = {
                 "A producer, and a member of a queue group that leases and accepts each record, run in one process.",
                 "",
@@ -138,7 +122,6 @@ public final class BenchCommand implements Runnable {
 
     @Command(
             name = "rebalance",
-            mixinStandardHelpOptions = true,
             description = {
                 "Members join and leave a consumer group. Measures the time until each partition has an owner and"
                         + " all members have equal shares.",
@@ -170,7 +153,6 @@ public final class BenchCommand implements Runnable {
 
     @Command(
             name = "lease",
-            mixinStandardHelpOptions = true,
             description = {
                 "Leases and accepts one record after the other, with a call for each step, at --rate.",
                 "",

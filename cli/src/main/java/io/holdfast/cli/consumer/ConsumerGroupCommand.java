@@ -1,5 +1,6 @@
 package io.holdfast.cli.consumer;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Positions;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,20 +29,10 @@ import picocli.CommandLine.Parameters;
 /** Consumer groups. */
 @Command(
         name = "group",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = "Creates, lists, describes and deletes consumer groups, and sets their offsets.")
-public final class ConsumerGroupCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
+public final class ConsumerGroupCommand extends CommandGroup {
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Creates a group with settings of its own. A group with default settings is created when"
                     + " its first member joins.")
     int create(
@@ -96,7 +86,7 @@ public final class ConsumerGroupCommand implements Runnable {
                 + TimeSpans.text(config.rebalanceTimeout()));
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists consumer groups.")
+    @Command(description = "Lists consumer groups.")
     int list(@Mixin ConnectOptions connect) {
         try (HoldfastClient client = connect.connect()) {
             Table table = new Table("GROUP", "MEMBERS", "TOPICS");
@@ -109,7 +99,6 @@ public final class ConsumerGroupCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Shows the owner, the committed offset and the lag of each partition. LAG is in records. BEHIND is"
                         + " the time since the first record of the lag was appended. DRAINED IN is the time until"
@@ -168,7 +157,6 @@ public final class ConsumerGroupCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Sets the committed offsets of a group. Its members continue from there.",
                 "",
@@ -223,9 +211,7 @@ public final class ConsumerGroupCommand implements Runnable {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Deletes a group and its offsets. The group must have no members.")
+    @Command(description = "Deletes a group and its offsets. The group must have no members.")
     int delete(@Mixin ConnectOptions connect, @Parameters(paramLabel = "GROUP") String name) {
         try (HoldfastClient client = connect.connect()) {
             client.consumerGroups().delete(name);

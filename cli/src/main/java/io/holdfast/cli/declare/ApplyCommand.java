@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
 /** Creates and changes topics, groups and declarations as a file describes them. */
 @Command(
         name = "apply",
-        mixinStandardHelpOptions = true,
         description = {
             "Creates the topics and groups of a file that the cluster does not have, and changes those that differ.",
             "It also declares the file's namespaces, exchanges, queues and bindings. What is not in the file stays as"

@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
 /** Prints the topics, groups and declarations of a cluster. */
 @Command(
         name = "export",
-        mixinStandardHelpOptions = true,
         description = {
             "Prints the topics and groups of a cluster, with their settings, as YAML for holdfast apply.",
             "Also prints namespaces, exchanges, bindings, and the declared queues that are not temporary. Such a queue"

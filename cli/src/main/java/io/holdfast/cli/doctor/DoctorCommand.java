@@ -15,7 +15,6 @@ import picocli.CommandLine.Option;
 /** Examines a cluster, or a machine before a node is started on it. */
 @Command(
         name = "doctor",
-        mixinStandardHelpOptions = true,
         description = {
             "Examines a cluster: nodes, their connections, leaders, replicas, disks, clocks, the engine, groups and"
                     + " transactions.",

@@ -1,5 +1,6 @@
 package io.holdfast.cli.exchange;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.client.DeclaredQueue;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,24 +19,14 @@ import picocli.CommandLine.Parameters;
 /** The queues that exchanges route to. */
 @Command(
         name = "declared-queue",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = {
             "Creates, lists, purges and deletes the queues of AMQP and STOMP.",
             "Unless it is temporary, such a queue is a queue group of a topic. The list names both, for the commands"
                     + " queue, dlq, explain and consume."
         })
-public final class DeclaredQueueCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
+public final class DeclaredQueueCommand extends CommandGroup {
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Creates a queue. It is no error if the queue exists with the same settings.",
                 "",
@@ -75,7 +65,6 @@ public final class DeclaredQueueCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Lists the queues. READY messages wait for a consumer; consumers have the HELD ones. ? stands"
                     + " for a count whose node does not answer.")
     int list(
@@ -93,9 +82,7 @@ public final class DeclaredQueueCommand implements Runnable {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Removes the messages that no consumer holds. This cannot be undone.")
+    @Command(description = "Removes the messages that no consumer holds. This cannot be undone.")
     int purge(
             @Mixin ConnectOptions connect,
             @Mixin NamespaceOption namespace,
@@ -112,7 +99,6 @@ public final class DeclaredQueueCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description =
                     "Deletes a queue with its bindings, messages and dead letters. Its topic stays if it was there"
                             + " first, or has other queue groups. This cannot be undone.")

@@ -1,5 +1,6 @@
 package io.holdfast.cli.exchange;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.declare.DeclarationText;
@@ -15,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,23 +24,14 @@ import picocli.CommandLine.Parameters;
 /** Exchanges and their bindings. */
 @Command(
         name = "exchange",
-        mixinStandardHelpOptions = true,
         subcommands = ExchangePublishCommand.class,
         addMethodSubcommands = false,
         description = {
             "Creates, lists, binds and deletes the exchanges of AMQP and STOMP, and publishes to them.",
             "An exchange copies each message to the declared queues whose bindings match it."
         })
-public final class ExchangeCommand implements Runnable {
+public final class ExchangeCommand extends CommandGroup {
     static final String LISTED_NAMESPACE = "Only those of this namespace (virtual host). Default: of all.";
-
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
 
     enum Type {
         direct,
@@ -139,9 +130,7 @@ public final class ExchangeCommand implements Runnable {
         }
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Creates an exchange. It is no error if the exchange exists with the same settings.")
+    @Command(description = "Creates an exchange. It is no error if the exchange exists with the same settings.")
     int create(
             @Mixin ConnectOptions connect,
             @Mixin NamespaceOption namespace,
@@ -155,7 +144,7 @@ public final class ExchangeCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists the exchanges.")
+    @Command(description = "Lists the exchanges.")
     int list(
             @Mixin ConnectOptions connect,
             @Option(
@@ -171,9 +160,7 @@ public final class ExchangeCommand implements Runnable {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Deletes an exchange, and the bindings from it and to it. Queues keep their messages.")
+    @Command(description = "Deletes an exchange, and the bindings from it and to it. Queues keep their messages.")
     int delete(
             @Mixin ConnectOptions connect,
             @Mixin NamespaceOption namespace,
@@ -198,7 +185,6 @@ public final class ExchangeCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Lets a queue, or another exchange, get the matching messages of an exchange.",
                 "",
@@ -213,9 +199,7 @@ public final class ExchangeCommand implements Runnable {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Removes a binding. Give it with its key and its arguments. Exit code 1 if there is none.")
+    @Command(description = "Removes a binding. Give it with its key and its arguments. Exit code 1 if there is none.")
     int unbind(@Mixin ConnectOptions connect, @Mixin NamespaceOption namespace, @Mixin Ends ends) {
         Binding binding = ends.in(namespace);
         try (HoldfastClient client = connect.connect()) {
@@ -230,7 +214,7 @@ public final class ExchangeCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists the bindings.")
+    @Command(description = "Lists the bindings.")
     int bindings(
             @Mixin ConnectOptions connect,
             @Option(

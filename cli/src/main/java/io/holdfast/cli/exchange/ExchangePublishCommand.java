@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /** Publishes one message to an exchange. */
 @Command(
         name = "publish",
-        mixinStandardHelpOptions = true,
         description = {
             "Publishes one message to an exchange. Returns when each queue that it is routed to has it.",
             "Exit code 1 if no queue gets it.",

@@ -2,6 +2,7 @@ package io.holdfast.cli.exchange;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.Table;
 import java.util.List;
 import java.util.function.Function;
@@ -9,19 +10,14 @@ import picocli.CommandLine.Option;
 
 /** How to print a list. */
 public final class Listing {
-    enum Form {
-        table,
-        json
-    }
-
     @Option(
             names = {"-o", "--output"},
             defaultValue = "table",
             description = "table, or json: one object per line. Default: ${DEFAULT-VALUE}.")
-    Form form = Form.table;
+    OutputForm form = OutputForm.table;
 
     public <T> void print(List<T> items, Function<T, JsonNode> json, Table table, Function<T, List<Object>> cells) {
-        if (form == Form.json) {
+        if (form == OutputForm.json) {
             Output.lines(items.stream().map(json).map(JsonNode::toString).toList());
         } else {
             items.forEach(item -> table.row(cells.apply(item).toArray()));

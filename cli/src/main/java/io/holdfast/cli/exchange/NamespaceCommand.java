@@ -1,5 +1,6 @@
 package io.holdfast.cli.exchange;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.client.DeclaredQueue;
@@ -10,7 +11,6 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.record.DeclaredNames;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,24 +19,13 @@ import picocli.CommandLine.Parameters;
 /** Namespaces of exchanges and declared queues. */
 @Command(
         name = "namespace",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = {
             "Creates, lists and deletes namespaces, which AMQP calls virtual hosts.",
             "Each has its own exchanges and declared queues. The namespace / always exists."
         })
-public final class NamespaceCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Creates a namespace with the standard exchanges, such as amq.direct, unless it exists.")
+public final class NamespaceCommand extends CommandGroup {
+    @Command(description = "Creates a namespace with the standard exchanges, such as amq.direct, unless it exists.")
     int create(@Mixin ConnectOptions connect, @Parameters(paramLabel = "NAMESPACE") String name) {
         try (HoldfastClient client = connect.connect()) {
             client.exchanges().declareNamespace(name);
@@ -45,7 +34,7 @@ public final class NamespaceCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists the namespaces.")
+    @Command(description = "Lists the namespaces.")
     int list(@Mixin ConnectOptions connect, @Mixin Listing listing) {
         try (HoldfastClient client = connect.connect()) {
             ExchangeText.printNamespaces(client.exchanges().namespaces(), listing);
@@ -54,7 +43,6 @@ public final class NamespaceCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Deletes a namespace with its exchanges, queues and messages, and ends its connections. This"
                     + " cannot be undone.")
     int delete(

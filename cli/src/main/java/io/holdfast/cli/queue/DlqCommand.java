@@ -2,6 +2,7 @@ package io.holdfast.cli.queue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.Arguments;
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.RecordText;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,20 +24,10 @@ import picocli.CommandLine.Parameters;
 /** Dead letters of queue groups. */
 @Command(
         name = "dlq",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = "Lists, shows, redrives and purges the dead letters of a queue group.")
-public final class DlqCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
+public final class DlqCommand extends CommandGroup {
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Counts the dead letters of a group by reason.",
                 "Reasons that differ only in numbers are one row, with <n> for each number."
@@ -61,7 +51,7 @@ public final class DlqCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Prints dead letters with their headers, as JSON objects.")
+    @Command(description = "Prints dead letters with their headers, as JSON objects.")
     int show(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -91,7 +81,6 @@ public final class DlqCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Delivers dead letters again, only to the group that failed on them.",
                 "You can repeat the command: it skips dead letters that were redriven before."
@@ -142,9 +131,7 @@ public final class DlqCommand implements Runnable {
         return 1;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Deletes all present dead letters of a group. This cannot be undone.")
+    @Command(description = "Deletes all present dead letters of a group. This cannot be undone.")
     int purge(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,

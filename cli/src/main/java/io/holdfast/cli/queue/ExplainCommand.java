@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 /** Explains the state of a record. */
 @Command(
         name = "explain",
-        mixinStandardHelpOptions = true,
         description = "Shows the state of a record in a queue group: who holds it, why it is not delivered, and what"
                 + " happens next.")
 public final class ExplainCommand implements Callable<Integer> {

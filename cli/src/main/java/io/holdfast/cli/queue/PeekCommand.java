@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.RecordText;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.TimeSpans;
@@ -27,7 +28,6 @@ import picocli.CommandLine.Option;
 /** Shows records of a queue group without leasing them. */
 @Command(
         name = "peek",
-        mixinStandardHelpOptions = true,
         description = "Shows the unsettled records of a group: ready, leased, waiting for a retry, or parked. Does not"
                 + " lease them.")
 public final class PeekCommand implements Callable<Integer> {
@@ -43,11 +43,6 @@ public final class PeekCommand implements Callable<Integer> {
         RecordPhase phase() {
             return RecordPhase.valueOf(name().toUpperCase(Locale.ROOT));
         }
-    }
-
-    enum Form {
-        table,
-        json
     }
 
     @Mixin
@@ -75,7 +70,7 @@ public final class PeekCommand implements Callable<Integer> {
             defaultValue = "table",
             description = "table: keys and values are shortened. json: one object per line, with the whole record."
                     + " Default: ${DEFAULT-VALUE}.")
-    Form output = Form.table;
+    OutputForm output = OutputForm.table;
 
     @Override
     public Integer call() throws IOException {
@@ -93,7 +88,7 @@ public final class PeekCommand implements Callable<Integer> {
                 page = next.nextPage();
             } while (!page.isEmpty() && records.size() < count);
         }
-        if (output == Form.json) {
+        if (output == OutputForm.json) {
             printObjects(records);
         } else {
             printTable(records);

@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
 /** Settles records of a queue group without processing them. */
 @Command(
         name = "purge",
-        mixinStandardHelpOptions = true,
         description = {
             "Settles all unsettled records of a group, so that they are not delivered. Shows how many there are, and"
                     + " asks first.",

@@ -24,7 +24,6 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,14 +33,13 @@ import picocli.CommandLine.Parameters;
 /** Queue groups: their settings and state, and their records one by one. */
 @Command(
         name = "queue",
-        mixinStandardHelpOptions = true,
         subcommands = {PeekCommand.class, PurgeCommand.class},
         addMethodSubcommands = false,
         description = {
             "Creates, shows and changes queue groups, and leases and settles their records.",
             "Each record of a topic goes to one member of a queue group."
         })
-public final class QueueCommand extends QueueGroupCommand implements Runnable {
+public final class QueueCommand extends QueueGroupCommand {
     private static final Pattern PLACE = Pattern.compile("(\\d{1,9})@(\\d{1,18})");
     private static final String LEASE_FORM = "The \"lease\" that poll printed.";
 
@@ -51,16 +49,7 @@ public final class QueueCommand extends QueueGroupCommand implements Runnable {
         reject
     }
 
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Leases records and prints each as a JSON object. Its \"lease\" is the argument of ack and nack.",
                 "A record that is not settled is delivered again when its lease expires. Exit code 1 if there was no"
@@ -119,9 +108,7 @@ public final class QueueCommand extends QueueGroupCommand implements Runnable {
         }
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Accepts leased records. They are settled and not delivered again.")
+    @Command(description = "Accepts leased records. They are settled and not delivered again.")
     int ack(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -130,9 +117,7 @@ public final class QueueCommand extends QueueGroupCommand implements Runnable {
         return settle(connect, topic, group, leases, Settlement.Outcome.ACCEPT, null, "");
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Returns leased records. The group retries them, unless --release or --reject is given.")
+    @Command(description = "Returns leased records. The group retries them, unless --release or --reject is given.")
     int nack(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -160,7 +145,6 @@ public final class QueueCommand extends QueueGroupCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Decides what happens to parked records. The group then delivers the next records of their keys.",
                 "Exit code 1 if a record is not parked."

@@ -1,5 +1,6 @@
 package io.holdfast.cli.queue;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Positions;
@@ -22,8 +23,8 @@ import picocli.CommandLine.Parameters;
 
 /** The part of {@code holdfast queue} that creates, shows and changes groups. */
 @Command(addMethodSubcommands = false)
-public abstract class QueueGroupCommand {
-    @Command(mixinStandardHelpOptions = true, description = "Creates a queue group of a topic.")
+public abstract class QueueGroupCommand extends CommandGroup {
+    @Command(description = "Creates a queue group of a topic.")
     public int create(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -40,9 +41,7 @@ public abstract class QueueGroupCommand {
         return 0;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Changes the settings of a group. Settings that are not given stay as they are.")
+    @Command(description = "Changes the settings of a group. Settings that are not given stay as they are.")
     public int update(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -55,7 +54,7 @@ public abstract class QueueGroupCommand {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Stops the delivery of records to a group, until resume.")
+    @Command(description = "Stops the delivery of records to a group, until resume.")
     public int pause(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -63,7 +62,7 @@ public abstract class QueueGroupCommand {
         return setPaused(connect, topic, name, true);
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Starts the delivery of records to a paused group again.")
+    @Command(description = "Starts the delivery of records to a paused group again.")
     public int resume(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -106,7 +105,7 @@ public abstract class QueueGroupCommand {
                 + (config.paused() ? ", PAUSED" : ""));
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists queue groups with their settings.")
+    @Command(description = "Lists queue groups with their settings.")
     public int list(
             @Mixin ConnectOptions connect,
             @Parameters(
@@ -133,7 +132,6 @@ public abstract class QueueGroupCommand {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Shows how many records of a group are ready, leased, waiting, parked and dead, and which"
                     + " members hold leases.")
     public int describe(
@@ -191,9 +189,7 @@ public abstract class QueueGroupCommand {
         }
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Moves a group to a position. Its leases end, and its members continue from there.")
+    @Command(description = "Moves a group to a position. Its leases end, and its members continue from there.")
     public int seek(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
@@ -235,9 +231,7 @@ public abstract class QueueGroupCommand {
         return failed == 0 ? 0 : 1;
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Deletes a group and its position. Its dead-letter topic stays.")
+    @Command(description = "Deletes a group and its position. Its dead-letter topic stays.")
     public int delete(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,

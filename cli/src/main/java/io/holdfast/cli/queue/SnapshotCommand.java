@@ -1,5 +1,6 @@
 package io.holdfast.cli.queue;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,16 +29,12 @@ import picocli.CommandLine.Parameters;
 /** Snapshots of queue groups. */
 @Command(
         name = "snapshot",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = {
             "Keeps the state of a queue group, and returns groups to it.",
             "A snapshot has the records that the group had not settled, and all later ones."
         })
-public final class SnapshotCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
+public final class SnapshotCommand extends CommandGroup {
     /** Settings of a snapshot. */
     static final class Settings {
         @Option(
@@ -59,14 +55,7 @@ public final class SnapshotCommand implements Runnable {
         }
     }
 
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Creates a snapshot of a queue group. Retention keeps its records until it expires.")
+    @Command(description = "Creates a snapshot of a queue group. Retention keeps its records until it expires.")
     int create(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "SNAPSHOT", description = "Name, unique in the cluster.") String name,
@@ -80,7 +69,7 @@ public final class SnapshotCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists snapshots by name.")
+    @Command(description = "Lists snapshots by name.")
     int list(
             @Mixin ConnectOptions connect,
             @Parameters(
@@ -101,7 +90,6 @@ public final class SnapshotCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description =
                     "Shows how many records a seek to the snapshot would make ready in each partition. TRIMMED: a trim"
                             + " or the size limit of the topic has deleted some.")
@@ -125,9 +113,7 @@ public final class SnapshotCommand implements Runnable {
         }
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Changes when a snapshot expires, or its labels. What is not given stays as it is.")
+    @Command(description = "Changes when a snapshot expires, or its labels. What is not given stays as it is.")
     int update(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "SNAPSHOT") String name,
@@ -151,7 +137,6 @@ public final class SnapshotCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Makes the records of a snapshot ready for a group of its topic, and settles all others. The"
                     + " leases of the group end.")
     int seek(
@@ -166,7 +151,6 @@ public final class SnapshotCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description =
                     "Creates a queue group that starts with the records of a snapshot. It takes the options of queue"
                             + " create, except --from.")
@@ -186,7 +170,6 @@ public final class SnapshotCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Deletes a snapshot. Retention can then delete the records that only this snapshot has kept.")
     int delete(@Mixin ConnectOptions connect, @Parameters(paramLabel = "SNAPSHOT") String name) {
         try (HoldfastClient client = connect.connect()) {

@@ -41,7 +41,6 @@ import picocli.CommandLine.Parameters;
 /** Demonstrates a failover: see {@link #call}. */
 @Command(
         name = "quickstart",
-        mixinStandardHelpOptions = true,
         description = {
             "Demonstrates a failover on this machine: starts three nodes, sends a real file, kills a leader with"
                     + " SIGKILL meanwhile, reads all records back, restarts the node, and prints a report.",

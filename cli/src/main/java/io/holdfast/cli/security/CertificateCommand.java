@@ -1,5 +1,6 @@
 package io.holdfast.cli.security;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
 import java.io.IOException;
@@ -7,28 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Certificates. */
-@Command(
-        name = "certificate",
-        mixinStandardHelpOptions = true,
-        addMethodSubcommands = false,
-        description = "Creates the certificates of a cluster.")
-public final class CertificateCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
+@Command(name = "certificate", addMethodSubcommands = false, description = "Creates the certificates of a cluster.")
+public final class CertificateCommand extends CommandGroup {
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Creates certificates for nodes and clients, and the authority that signs them.",
                 "",

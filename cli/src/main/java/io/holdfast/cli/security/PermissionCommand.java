@@ -1,5 +1,6 @@
 package io.holdfast.cli.security;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,21 +23,12 @@ import picocli.CommandLine.Parameters;
 /** Permissions. */
 @Command(
         name = "permission",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = "Grants, revokes, lists and checks permissions.")
-public final class PermissionCommand implements Runnable {
+public final class PermissionCommand extends CommandGroup {
     private static final String ACTIONS =
             "One of ${COMPLETION-CANDIDATES}. A permission for any other action also permits DESCRIBE.";
     private static final String TOPIC = "Name, or prefix that ends with *.";
-
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
 
     /** Resources other than a topic. */
     static class Resources {
@@ -166,7 +157,6 @@ public final class PermissionCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Allows a user or a role to do something.",
                 "",
@@ -186,7 +176,7 @@ public final class PermissionCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Revokes a permission. Give it as it was granted.")
+    @Command(description = "Revokes a permission. Give it as it was granted.")
     int revoke(@Mixin ConnectOptions connect, @Mixin Grant grant) {
         List<Permission> permissions = permissions(grant);
         try (HoldfastClient client = connect.connect()) {
@@ -196,7 +186,7 @@ public final class PermissionCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists permissions.")
+    @Command(description = "Lists permissions.")
     int list(
             @Mixin ConnectOptions connect,
             @Parameters(
@@ -213,7 +203,6 @@ public final class PermissionCommand implements Runnable {
 
     @Command(
             name = "who",
-            mixinStandardHelpOptions = true,
             description = "Lists who may do something. Administrators may do everything and are not listed.")
     int who(
             @Mixin ConnectOptions connect,
@@ -235,9 +224,7 @@ public final class PermissionCommand implements Runnable {
         table.print();
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Says whether a user may do something, and why. Exit code 1 if not.")
+    @Command(description = "Says whether a user may do something, and why. Exit code 1 if not.")
     int check(@Mixin ConnectOptions connect, @Mixin Grant grant) {
         List<Permission> wanted = withGroupOfQueues(grant);
         boolean isAllowed = true;

@@ -1,5 +1,6 @@
 package io.holdfast.cli.security;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
@@ -13,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,20 +23,10 @@ import picocli.CommandLine.Parameters;
 /** Users. */
 @Command(
         name = "user",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = "Creates, lists, changes and deletes users and their API keys.")
-public final class UserCommand implements Runnable {
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
+public final class UserCommand extends CommandGroup {
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Creates a user. It has no permissions yet: see holdfast permission grant.",
                 "A user without a password connects with a certificate or an API key."
@@ -81,7 +71,7 @@ public final class UserCommand implements Runnable {
                 + LimitOptions.text(user.limits()));
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Changes the password, the roles or the limits of a user.")
+    @Command(description = "Changes the password, the roles or the limits of a user.")
     int update(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "USER") String name,
@@ -108,7 +98,7 @@ public final class UserCommand implements Runnable {
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists all users and their API keys.")
+    @Command(description = "Lists all users and their API keys.")
     int list(@Mixin ConnectOptions connect) {
         try (HoldfastClient client = connect.connect()) {
             Table table = new Table("USER", "ROLES", "PASSWORD", "API KEYS");
@@ -136,9 +126,7 @@ public final class UserCommand implements Runnable {
                 + (key.expires() == null ? "" : " until " + key.expires());
     }
 
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Deletes a user with its permissions and API keys. Its connections stop working.")
+    @Command(description = "Deletes a user with its permissions and API keys. Its connections stop working.")
     int delete(@Mixin ConnectOptions connect, @Parameters(paramLabel = "USER") String name) {
         try (HoldfastClient client = connect.connect()) {
             client.security().deleteUser(name);
@@ -149,7 +137,6 @@ public final class UserCommand implements Runnable {
 
     @Command(
             name = "create-key",
-            mixinStandardHelpOptions = true,
             description = {
                 "Creates an API key and prints it. It cannot be shown again.",
                 "A program uses it instead of the user's password. The holdfast command reads it from $HOLDFAST_API_KEY."
@@ -173,7 +160,7 @@ public final class UserCommand implements Runnable {
         return 0;
     }
 
-    @Command(name = "delete-key", mixinStandardHelpOptions = true, description = "Deletes an API key.")
+    @Command(name = "delete-key", description = "Deletes an API key.")
     int deleteKey(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "USER") String name,

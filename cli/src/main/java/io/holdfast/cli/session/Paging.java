@@ -3,6 +3,7 @@ package io.holdfast.cli.session;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.Table;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -15,11 +16,6 @@ final class Paging {
     static final int PAGE_MAX = 1000;
     private static final int ROWS = 100;
 
-    enum Form {
-        table,
-        json
-    }
-
     /** @param next empty after the last page */
     record Page<T>(List<T> items, String next) {}
 
@@ -27,7 +23,7 @@ final class Paging {
             names = {"-o", "--output"},
             defaultValue = "table",
             description = "table, or json: one object per line. Default: ${DEFAULT-VALUE}.")
-    Form form = Form.table;
+    OutputForm form = OutputForm.table;
 
     @Option(
             names = {"-n", "--count"},
@@ -45,12 +41,12 @@ final class Paging {
             Function<T, JsonNode> json,
             Table table,
             Function<T, List<Object>> cells) {
-        long max = count != null ? count : form == Form.table ? ROWS : Long.MAX_VALUE;
+        long max = count != null ? count : form == OutputForm.table ? ROWS : Long.MAX_VALUE;
         long printed = 0;
         String next = "";
         do {
             Page<T> page = pages.apply(next, (int) Math.min(PAGE_MAX, max - printed));
-            if (form == Form.json) {
+            if (form == OutputForm.json) {
                 Output.lines(
                         page.items().stream().map(json).map(JsonNode::toString).toList());
             } else {
@@ -59,7 +55,7 @@ final class Paging {
             printed += page.items().size();
             next = page.next();
         } while (!next.isEmpty() && printed < max);
-        if (form == Form.table) {
+        if (form == OutputForm.table) {
             table.print();
         }
         if (!next.isEmpty() && count == null) {

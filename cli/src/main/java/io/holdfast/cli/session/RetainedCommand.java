@@ -2,8 +2,10 @@ package io.holdfast.cli.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.RecordText;
 import io.holdfast.cli.SubjectArguments;
 import io.holdfast.cli.Table;
@@ -14,7 +16,6 @@ import io.holdfast.client.RetainedPage;
 import io.holdfast.subject.SubjectFilter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,26 +24,15 @@ import picocli.CommandLine.Parameters;
 /** The retained messages of MQTT. */
 @Command(
         name = "retained",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = "Lists and deletes retained messages, which new MQTT subscribers get first.")
-public final class RetainedCommand implements Runnable {
+public final class RetainedCommand extends CommandGroup {
     private static final String AS_SUBJECTS = "MQTT's sensors/+/temp is sensors.*.temp, and sensors/# is sensors.>";
     private static final String FILTER = "A subject or filter: " + AS_SUBJECTS + ". " + SubjectArguments.FILTER_HELP;
     /** More than the characters that a table shows can take. */
     private static final int BRIEF_BYTES = 256;
 
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Lists retained messages by subject. JSON has whole values, and headers.")
+    @Command(description = "Lists retained messages by subject. JSON has whole values, and headers.")
     int list(
             @Mixin ConnectOptions connect,
             @Parameters(
@@ -57,7 +47,7 @@ public final class RetainedCommand implements Runnable {
             RetainedAdmin retained = client.retained();
             long printed = paging.print(
                     (token, max) -> {
-                        RetainedPage page = paging.form == Paging.Form.json
+                        RetainedPage page = paging.form == OutputForm.json
                                 ? retained.list(filter, token, max)
                                 : retained.list(filter, token, max, BRIEF_BYTES);
                         return new Paging.Page<>(page.messages(), page.nextPage());
@@ -97,7 +87,6 @@ public final class RetainedCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Deletes retained messages. Subscribers get no notice, and records in topics stay.",
                 "Exit code 1 if no message matches."

@@ -1,12 +1,13 @@
 package io.holdfast.cli.session;
 
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.OutputForm;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.SessionDescription;
 import io.holdfast.client.SessionFilter;
 import io.holdfast.client.SessionPage;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,23 +16,12 @@ import picocli.CommandLine.Parameters;
 /** The sessions of MQTT clients. */
 @Command(
         name = "session",
-        mixinStandardHelpOptions = true,
         addMethodSubcommands = false,
         description = "Lists, describes and deletes the sessions of MQTT clients.")
-public final class SessionCommand implements Runnable {
+public final class SessionCommand extends CommandGroup {
     private static final String ID = "The client id.";
 
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Lists the sessions by client id. EXPIRY says how long a session outlives its connection.")
+    @Command(description = "Lists the sessions by client id. EXPIRY says how long a session outlives its connection.")
     int list(
             @Mixin ConnectOptions connect,
             @Parameters(
@@ -62,14 +52,13 @@ public final class SessionCommand implements Runnable {
                     SessionText.table(),
                     SessionText::cells);
         }
-        if (paging.form == Paging.Form.table) {
+        if (paging.form == OutputForm.table) {
             Output.line(totals[0]);
         }
         return 0;
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Shows a session with its will, its subscriptions, and its positions in topics. BEHIND"
                     + " counts all later records, also those that match no subscription.")
     int describe(
@@ -79,10 +68,10 @@ public final class SessionCommand implements Runnable {
                             names = {"-o", "--output"},
                             defaultValue = "table",
                             description = "table, or json: one object. Default: ${DEFAULT-VALUE}.")
-                    Paging.Form form) {
+                    OutputForm form) {
         try (HoldfastClient client = connect.connect()) {
             SessionDescription described = client.sessions().describe(id);
-            if (form == Paging.Form.json) {
+            if (form == OutputForm.json) {
                 Output.line(SessionText.json(described));
             } else {
                 SessionText.print(described);
@@ -92,7 +81,6 @@ public final class SessionCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Deletes a session with its subscriptions, and ends its connection. Its will is not"
                     + " published. The client can connect again, and then gets a new session.")
     int delete(

@@ -1,40 +1,24 @@
 package io.holdfast.cli.transaction;
 
 import io.holdfast.cli.Arguments;
+import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.OutputForm;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.TransactionAdmin;
 import io.holdfast.client.TransactionDescription;
 import io.holdfast.client.TransactionStatus;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Transactional ids and their transactions. */
-@Command(
-        name = "transaction",
-        mixinStandardHelpOptions = true,
-        addMethodSubcommands = false,
-        description = "Lists, describes and aborts transactions.")
-public final class TransactionCommand implements Runnable {
+@Command(name = "transaction", addMethodSubcommands = false, description = "Lists, describes and aborts transactions.")
+public final class TransactionCommand extends CommandGroup {
     private static final String ID = "The transactional id.";
-
-    @CommandLine.Spec
-    CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.text(spec.commandLine().getUsageMessage());
-    }
-
-    enum Form {
-        table,
-        json
-    }
 
     /** How to print. */
     static final class OutputOption {
@@ -42,11 +26,10 @@ public final class TransactionCommand implements Runnable {
                 names = {"-o", "--output"},
                 defaultValue = "table",
                 description = "table, or json: one object per transactional id and line. Default: ${DEFAULT-VALUE}.")
-        Form form = Form.table;
+        OutputForm form = OutputForm.table;
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Lists the transactional ids. NUMBER, AGE and PARTICIPANTS describe the active transaction of"
                     + " an id. LAST says how the one before has ended.")
     int list(
@@ -59,7 +42,7 @@ public final class TransactionCommand implements Runnable {
         try (HoldfastClient client = connect.connect()) {
             TransactionAdmin admin = client.transactions();
             List<TransactionStatus> all = active ? admin.listActive() : admin.list();
-            if (output.form == Form.json) {
+            if (output.form == OutputForm.json) {
                 Output.lines(all.stream()
                         .map(one -> TransactionText.json(one).toString())
                         .toList());
@@ -71,7 +54,6 @@ public final class TransactionCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = "Shows a transactional id, and the partitions and consumer groups of its active transaction.")
     int describe(
             @Mixin ConnectOptions connect,
@@ -79,7 +61,7 @@ public final class TransactionCommand implements Runnable {
             @Mixin OutputOption output) {
         try (HoldfastClient client = connect.connect()) {
             TransactionDescription described = client.transactions().describe(id);
-            if (output.form == Form.json) {
+            if (output.form == OutputForm.json) {
                 Output.line(TransactionText.json(described));
             } else {
                 Output.lines(TransactionText.lines(described));
@@ -89,7 +71,6 @@ public final class TransactionCommand implements Runnable {
     }
 
     @Command(
-            mixinStandardHelpOptions = true,
             description = {
                 "Aborts the open transaction of an id, as its timeout would. Its records are removed, and readers"
                         + " continue. Its producer gets TRANSACTION_EXPIRED, and can begin the next one.",
