@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -30,6 +31,11 @@ public interface Environment extends AutoCloseable {
     Set<Ability> abilities();
 
     List<Integer> nodes();
+
+    default int anyNode(Random random) {
+        List<Integer> nodes = nodes();
+        return nodes.get(random.nextInt(nodes.size()));
+    }
 
     /** Address of a node for clients. */
     String address(int node);

@@ -80,6 +80,13 @@ public final class History implements AutoCloseable {
         write(type, process, f, value, more);
     }
 
+    /** Records what a client has seen, as a successful operation of a new process. */
+    public void observe(String f, Object value) {
+        long process = newProcess();
+        invoke(process, f, null);
+        complete(process, Type.OK, f, value);
+    }
+
     /** Records a fault. */
     public void fault(String f, @Nullable Object value) {
         write(Type.INFO, Event.NEMESIS, f, value, Map.of());

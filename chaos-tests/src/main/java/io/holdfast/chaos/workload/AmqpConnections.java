@@ -8,8 +8,6 @@ import com.rabbitmq.client.impl.ForgivingExceptionHandler;
 import io.holdfast.chaos.environment.Environment;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeoutException;
 
 /** Connects RabbitMQ's Java client to the nodes. A connection that breaks stays broken, so that the history shows it. */
@@ -22,11 +20,6 @@ final class AmqpConnections {
 
     AmqpConnections(Environment environment) {
         this.environment = environment;
-    }
-
-    Connection toAnyNode(Random random) throws IOException, TimeoutException {
-        List<Integer> nodes = environment.nodes();
-        return to(nodes.get(random.nextInt(nodes.size())));
     }
 
     Connection to(int node) throws IOException, TimeoutException {

@@ -21,9 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +46,6 @@ public final class AmqpWorkload extends Workload {
     private static final Duration SILENCE = Duration.ofSeconds(3);
 
     private final AmqpConnections connections;
-    private final AtomicLong nextValue = new AtomicLong();
     /** By queue: the values that its consumers have processed. */
     private final Map<String, Set<Long>> received =
             QUEUES.stream().collect(Collectors.toMap(queue -> queue, queue -> ConcurrentHashMap.newKeySet()));
@@ -130,7 +127,7 @@ public final class AmqpWorkload extends Workload {
         public final void take(Random random) {
             try {
                 if (channel == null) {
-                    connection = connections.toAnyNode(random);
+                    connection = connections.to(environment().anyNode(random));
                     channel = connection.createChannel();
                     setUp(channel);
                 }
@@ -173,9 +170,7 @@ public final class AmqpWorkload extends Workload {
 
         @Override
         void work(Channel open, Random random) throws IOException, TimeoutException, InterruptedException {
-            List<Long> values = Stream.generate(nextValue::getAndIncrement)
-                    .limit(1 + random.nextInt(BATCH_MAX))
-                    .toList();
+            List<Long> values = nextValues(1 + random.nextInt(BATCH_MAX));
             List<Object> asked = List.of(way, values);
             boolean rollsBack = way.equals("tx") && random.nextInt(ROLLBACK_ONE_IN) == 0;
             history().invoke(process, "amqp-publish", asked);

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -37,7 +36,6 @@ public final class ConsumerGroupWorkload extends Workload {
     private static final Duration PATIENCE = Duration.ofMillis(200);
     private static final Duration FINAL_PATIENCE = Duration.ofMinutes(3);
 
-    private final AtomicLong nextValue = new AtomicLong();
     private final AtomicLongArray published = new AtomicLongArray(PARTITIONS);
     private final AtomicLongArray taken = new AtomicLongArray(PARTITIONS);
 
@@ -73,7 +71,7 @@ public final class ConsumerGroupWorkload extends Workload {
     private final class Publisher extends Writer {
         @Override
         public void take(Random random) {
-            long value = nextValue.getAndIncrement();
+            long value = nextValue();
             int partition = random.nextInt(PARTITIONS);
             byte[] bytes = Long.toString(value).getBytes(UTF_8);
             write(ProducerRecord.of(TOPIC, partition, null, bytes), "publish", value, at -> {
@@ -181,11 +179,8 @@ public final class ConsumerGroupWorkload extends Workload {
     /** One more member reads until it has all acknowledged records. */
     @Override
     public void readAll() {
-        long deadline = System.nanoTime() + FINAL_PATIENCE.toNanos();
         try (Member last = new Member()) {
-            while (!isAllTaken() && System.nanoTime() < deadline) {
-                last.take(nothingRare());
-            }
+            repeatUntil(this::isAllTaken, FINAL_PATIENCE, () -> last.take(nothingRare()));
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -44,7 +43,6 @@ public final class KafkaWorkload extends Workload {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration CLOSE = Duration.ofSeconds(1);
 
-    private final AtomicLong nextValue = new AtomicLong();
     /** Null: the clients have the certificate of an administrator, or need none. */
     private final @Nullable KafkaUser user;
 
@@ -149,7 +147,7 @@ public final class KafkaWorkload extends Workload {
             List<Long> values = new ArrayList<>();
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (int i = 0; i < records; i++) {
-                long value = nextValue.getAndIncrement();
+                long value = nextValue();
                 int bytes = random.nextInt(LARGE_ONE_IN) == 0 ? random.nextInt(LogShape.SEVERAL_PAGES) : 0;
                 values.add(value);
                 history().invoke(processes[i], "send", List.of(List.of("send", key, value)));

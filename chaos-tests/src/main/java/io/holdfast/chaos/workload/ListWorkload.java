@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Appends to lists, and linearizable reads of whole lists. It tests whether a read sees everything that was acknowledged before it began.
@@ -34,7 +33,6 @@ public final class ListWorkload extends Workload {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final List<Part> parts = new ArrayList<>();
-    private final AtomicLong nextValue = new AtomicLong();
 
     /** A partition and its present list. The lists of a partition follow each other. */
     private static final class Part {
@@ -107,7 +105,7 @@ public final class ListWorkload extends Workload {
 
         private void append(Part part) {
             Stretch list = part.forAppend();
-            long value = nextValue.getAndIncrement();
+            long value = nextValue();
             List<Object> operation = List.of(List.of("append", list.key, value));
             byte[] bytes = Long.toString(value).getBytes(UTF_8);
             RecordPosition at = write(

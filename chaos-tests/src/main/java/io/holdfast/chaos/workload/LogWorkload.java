@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,6 @@ public final class LogWorkload extends Workload {
     private static final long TRIMMING_ENDS_MS = 5_000;
 
     private final LogShape shape;
-    private final AtomicLong nextValue = new AtomicLong();
 
     public LogWorkload(LogShape shape, Environment environment, Path folder, long beganNanos, long seed)
             throws IOException {
@@ -73,7 +71,7 @@ public final class LogWorkload extends Workload {
         long process = history().newProcess();
         try (Producer producer = client().newProducer()) {
             for (int i = 0; i < shape.recordsBefore() * shape.partitions(); i++) {
-                long value = nextValue.getAndIncrement();
+                long value = nextValue();
                 byte[] bytes = value(value, shape.largeBytes(), random);
                 sent.put(value, producer.send(ProducerRecord.of(shape.topic(), i % shape.partitions(), null, bytes)));
             }
@@ -94,7 +92,7 @@ public final class LogWorkload extends Workload {
         @Override
         public void take(Random random) {
             int key = random.nextInt(shape.partitions());
-            long value = nextValue.getAndIncrement();
+            long value = nextValue();
             int bytes = random.nextInt(shape.largeOneIn()) == 0 ? random.nextInt(shape.largeBytes()) : 0;
             write(
                     ProducerRecord.of(shape.topic(), key, null, value(value, bytes, random)),

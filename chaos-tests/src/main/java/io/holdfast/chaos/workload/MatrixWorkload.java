@@ -15,7 +15,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -159,8 +158,7 @@ public final class MatrixWorkload extends Workload {
 
     /** Each library has exceptions of its own, so any exception counts as a fault. A client that always fails leaves its cells empty. */
     void atAnyNode(String client, Random random, NodeCall call) {
-        List<Integer> all = environment().nodes();
-        int node = all.get(random.nextInt(all.size()));
+        int node = environment().anyNode(random);
         try {
             call.make(node);
         } catch (Exception e) {
@@ -184,7 +182,7 @@ public final class MatrixWorkload extends Workload {
     public void awaitEnough() {
         isAfterFaults = true;
         publishers.forEach(publisher -> awaited.add(publisher.name));
-        repeatUntil(() -> awaited.isEmpty() && events.hasEnough(), () -> pause(POLL.toMillis()));
+        repeatUntil(() -> awaited.isEmpty() && events.hasEnough(), PATIENCE, () -> pause(POLL.toMillis()));
         if (!awaited.isEmpty()) {
             throw new IllegalStateException("these publishers got no acknowledgement after the last fault: " + awaited);
         }
@@ -209,7 +207,7 @@ public final class MatrixWorkload extends Workload {
 
     private void consumeUntil(Predicate<MatrixConsumer> isDone) {
         Random random = new Random(0);
-        forAllConsumers(consumer -> repeatUntil(() -> isDone.test(consumer), () -> consumer.take(random)));
+        forAllConsumers(consumer -> repeatUntil(() -> isDone.test(consumer), PATIENCE, () -> consumer.take(random)));
     }
 
     private void forAllConsumers(Consumer<MatrixConsumer> action) {
@@ -218,14 +216,6 @@ public final class MatrixWorkload extends Workload {
                         () -> action.accept(consumer), task -> new Thread(task, "matrix-to-" + consumer.name).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
-    }
-
-    /** Gives up without an error, because the checker reports what is missing. */
-    private static void repeatUntil(BooleanSupplier isDone, Runnable step) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!isDone.getAsBoolean() && System.nanoTime() - deadline < 0) {
-            step.run();
-        }
     }
 
     @Override

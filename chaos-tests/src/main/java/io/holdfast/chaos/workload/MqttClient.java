@@ -1,6 +1,5 @@
 package io.holdfast.chaos.workload;
 
-import io.holdfast.chaos.history.Event.Type;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders.ConnectBuilder;
@@ -56,8 +55,7 @@ abstract class MqttClient implements Workload.Step {
     }
 
     static MqttSocket connectToAnyNode(Workload workload, ConnectBuilder request, Random random) throws IOException {
-        List<Integer> nodes = workload.environment().nodes();
-        return MqttSocket.connect(workload.environment(), nodes.get(random.nextInt(nodes.size())), request);
+        return MqttSocket.connect(workload.environment(), workload.environment().anyNode(random), request);
     }
 
     private ConnectBuilder request() {
@@ -72,16 +70,9 @@ abstract class MqttClient implements Workload.Step {
 
     private void noteSession(boolean isPresent) {
         if (hasSession) {
-            note(workload, "mqtt-resume", List.of(id, isPresent));
+            workload.history().observe("mqtt-resume", List.of(id, isPresent));
         }
         hasSession = true;
-    }
-
-    /** Writes an operation that has succeeded to the history. */
-    static void note(Workload workload, String f, Object value) {
-        long process = workload.history().newProcess();
-        workload.history().invoke(process, f, null);
-        workload.history().complete(process, Type.OK, f, value);
     }
 
     static int packetId(MqttMessage acknowledgement) {

@@ -92,10 +92,8 @@ final class MqttSubscriber extends MqttClient {
         MqttQoS qos = message.fixedHeader().qosLevel();
         if (qos != MqttQoS.EXACTLY_ONCE || unreleased.add(packetId)) {
             long value = Workload.number(ByteBufUtil.getBytes(message.payload()));
-            note(
-                    workload,
-                    "mqtt-receive",
-                    List.of(subscription.name(), message.variableHeader().topicName(), value, qos.value()));
+            String name = message.variableHeader().topicName();
+            workload.history().observe("mqtt-receive", List.of(subscription.name(), name, value, qos.value()));
             subscription.received().add(value);
         }
         vanishRarely(random);

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -39,7 +38,6 @@ public final class MqttWorkload extends Workload {
     /** So long the subscribers listen for duplicates when they have everything. */
     private static final Duration LAST_WAIT = Duration.ofSeconds(3);
 
-    private final AtomicLong nextValue = new AtomicLong();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
     private final Subscription exact = subscription("exact", "mqtt/#", EXACTLY_ONCE);
     private final Subscription repeating = subscription("repeating", "mqtt/+/+", AT_LEAST_ONCE);
@@ -82,10 +80,6 @@ public final class MqttWorkload extends Workload {
             readRetained(RETAINED.get(random.nextInt(RETAINED.size())), random);
             pause(PAUSE_MS);
         });
-    }
-
-    long nextValue() {
-        return nextValue.getAndIncrement();
     }
 
     void acknowledged(long process, String name, long value) {
@@ -165,7 +159,7 @@ public final class MqttWorkload extends Workload {
                 throw new IllegalStateException("the retained message of " + name + " cannot be read");
             }
         }
-        MqttClient.note(this, "mqtt-end", all.stream().map(Subscription::name).toList());
+        history().observe("mqtt-end", all.stream().map(Subscription::name).toList());
     }
 
     /**
@@ -174,15 +168,8 @@ public final class MqttWorkload extends Workload {
      * @return whether the condition became true in time
      */
     private static boolean repeat(List<? extends MqttClient> clients, Duration limit, BooleanSupplier isDone) {
-        long deadline = System.nanoTime() + limit.toNanos();
         try {
-            while (!isDone.getAsBoolean()) {
-                if (System.nanoTime() > deadline) {
-                    return false;
-                }
-                clients.forEach(client -> client.take(nothingRare()));
-            }
-            return true;
+            return repeatUntil(isDone, limit, () -> clients.forEach(client -> client.take(nothingRare())));
         } finally {
             clients.forEach(MqttClient::close);
         }

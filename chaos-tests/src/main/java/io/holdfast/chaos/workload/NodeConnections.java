@@ -4,7 +4,6 @@ import io.grpc.ManagedChannel;
 import io.holdfast.chaos.environment.Environment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +19,7 @@ final class NodeConnections implements AutoCloseable {
 
     /** A scenario can replace all nodes that were there at its start. */
     ManagedChannel any(Random random) {
-        List<Integer> nodes = environment.nodes();
-        return to(nodes.get(random.nextInt(nodes.size())));
+        return to(environment.anyNode(random));
     }
 
     ManagedChannel to(int node) {

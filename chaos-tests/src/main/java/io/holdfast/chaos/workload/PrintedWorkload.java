@@ -18,7 +18,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Processes of {@code holdfast consume} that are members of a group. They end when they are killed or their output is closed. Records that
@@ -35,7 +34,6 @@ public final class PrintedWorkload extends Workload {
 
     private final Kind kind;
     private final Path folder;
-    private final AtomicLong nextValue = new AtomicLong();
     private final AtomicInteger nextFile = new AtomicInteger();
     private final Set<Long> printed = Collections.synchronizedSet(new TreeSet<>());
 
@@ -100,7 +98,7 @@ public final class PrintedWorkload extends Workload {
     private final class Putter extends Writer {
         @Override
         public void take(Random random) {
-            long number = nextValue.getAndIncrement();
+            long number = nextValue();
             ProducerRecord record =
                     ProducerRecord.of(kind.topic, random.nextInt(PARTITIONS), null, value(number, 0, random));
             write(record, "enqueue", number, at -> number);

@@ -33,10 +33,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 
 /**
  * Google's Java client publishes with and without ordering keys to a topic with two ordered subscriptions. One has exactly-once delivery.
@@ -77,7 +75,6 @@ public final class PubSubWorkload extends Workload {
     private final GoogleClients google;
     private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(THREADS);
     private final Random choices;
-    private final AtomicLong nextValue = new AtomicLong();
     private final Set<Copy> confirmed = ConcurrentHashMap.newKeySet();
     private final Set<Copy> processed = ConcurrentHashMap.newKeySet();
     private volatile long heardNanos;
@@ -121,27 +118,20 @@ public final class PubSubWorkload extends Workload {
     @Override
     public void readAll() {
         heardNanos = System.nanoTime();
-        long deadline = heardNanos + PATIENCE.toNanos();
         List<Receiver> receivers = SUBSCRIPTIONS.stream().map(Receiver::new).toList();
         try {
-            while ((System.nanoTime() - heardNanos < SILENCE.toNanos() || !processed.containsAll(confirmed))
-                    && System.nanoTime() < deadline) {
-                receivers.forEach(receiver -> receiver.take(nothingRare()));
-            }
+            repeatUntil(
+                    () -> System.nanoTime() - heardNanos >= SILENCE.toNanos() && processed.containsAll(confirmed),
+                    PATIENCE,
+                    () -> receivers.forEach(receiver -> receiver.take(nothingRare())));
         } finally {
             receivers.forEach(Receiver::close);
         }
-        note("pubsub-end", SUBSCRIPTIONS);
+        history().observe("pubsub-end", SUBSCRIPTIONS);
     }
 
     private BalancedChannel newChannel() {
         return new BalancedChannel(environment(), choices.nextLong());
-    }
-
-    private void note(String f, Object value) {
-        long process = history().newProcess();
-        history().invoke(process, f, null);
-        history().complete(process, Type.OK, f, value);
     }
 
     @Override
@@ -172,9 +162,7 @@ public final class PubSubWorkload extends Workload {
         @Override
         public void take(Random random) {
             String key = random.nextInt(NO_KEY_ONE_IN) == 0 ? "" : keyPrefix + random.nextInt(KEYS_PER_PUBLISHER);
-            List<Long> values = Stream.generate(nextValue::getAndIncrement)
-                    .limit(1 + random.nextInt(BATCH_MAX))
-                    .toList();
+            List<Long> values = nextValues(1 + random.nextInt(BATCH_MAX));
             List<Object> asked = List.of(key, values);
             long process = history().newProcess();
             history().invoke(process, "pubsub-publish", asked);
@@ -233,9 +221,8 @@ public final class PubSubWorkload extends Workload {
             heardNanos = System.nanoTime();
             long value = number(message.getData().toByteArray());
             boolean isProcessed = isStopping() || choices.nextInt(NACK_ONE_IN) != 0;
-            note(
-                    "pubsub-receive",
-                    List.of(subscription, message.getOrderingKey(), value, message.getMessageId(), isProcessed));
+            String key = message.getOrderingKey();
+            history().observe("pubsub-receive", List.of(subscription, key, value, message.getMessageId(), isProcessed));
             if (!isProcessed) {
                 reply.nack();
                 return;

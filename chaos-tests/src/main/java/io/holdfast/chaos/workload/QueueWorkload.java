@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +42,6 @@ public final class QueueWorkload extends Workload {
     private static final Duration FINAL_PATIENCE = Duration.ofMinutes(3);
 
     private final QueueShape shape;
-    private final AtomicLong nextValue = new AtomicLong();
 
     public QueueWorkload(QueueShape shape, Environment environment, Path folder, long beganNanos, long seed)
             throws IOException {
@@ -78,7 +76,7 @@ public final class QueueWorkload extends Workload {
         Random random = new Random(shape.recordsBefore());
         try (Producer producer = client().newProducer()) {
             for (int i = 0; i < shape.recordsBefore(); i++) {
-                long value = nextValue.getAndIncrement();
+                long value = nextValue();
                 sent.put(
                         value,
                         producer.send(ProducerRecord.of(
@@ -106,7 +104,7 @@ public final class QueueWorkload extends Workload {
     private final class Putter extends Writer {
         @Override
         public void take(Random random) {
-            long value = nextValue.getAndIncrement();
+            long value = nextValue();
             byte[] bytes = value(value, random.nextInt(8) == 0 ? random.nextInt(LogShape.SEVERAL_PAGES) : 0, random);
             write(
                     ProducerRecord.of(shape.topic(), random.nextInt(shape.partitions()), null, bytes),

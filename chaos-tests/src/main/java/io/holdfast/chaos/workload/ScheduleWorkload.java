@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Records that are scheduled some seconds ahead, and some that are cancelled. For {@code ScheduleChecker}. */
@@ -32,7 +31,6 @@ public final class ScheduleWorkload extends Workload {
     private static final long PAUSE_MS = 40;
     private static final Duration FINAL_PATIENCE = Duration.ofMinutes(3);
 
-    private final AtomicLong nextValue = new AtomicLong();
     private final boolean clocksAreRight;
 
     /** @param clocksAreRight whether the clocks of the nodes are correct. Otherwise early records cannot be detected */
@@ -57,7 +55,7 @@ public final class ScheduleWorkload extends Workload {
 
         @Override
         public void take(Random random) {
-            long value = nextValue.getAndIncrement();
+            long value = nextValue();
             int delay = DELAY_MS_MIN + random.nextInt(random.nextInt(5) == 0 ? LATE_MS : SOON_MS);
             Instant due = Instant.now().plusMillis(delay);
             List<@Nullable Object> told = Arrays.asList(value, clocksAreRight ? due.toEpochMilli() : null);
@@ -102,10 +100,7 @@ public final class ScheduleWorkload extends Workload {
     /** Waits until no record is scheduled any more, and reads the appended ones. */
     @Override
     public void readAll() {
-        long deadline = System.nanoTime() + FINAL_PATIENCE.toNanos();
-        while (!isEmpty() && System.nanoTime() < deadline) {
-            pause(PAUSE_MS);
-        }
+        repeatUntil(this::isEmpty, FINAL_PATIENCE, () -> pause(PAUSE_MS));
         long process = history().newProcess();
         history().invoke(process, "arrivals", null);
         List<List<Long>> arrivals = new ArrayList<>();

@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Publishes to subjects through any node. A subscriber follows some of a topic's subjects, and a queue group leases the others. Live
@@ -55,7 +54,6 @@ public final class SubjectWorkload extends Workload {
 
     private final NodeConnections nodes;
     private final LiveSubscribers live;
-    private final AtomicLong nextValue = new AtomicLong();
     private final Follower follower = new Follower();
     private final Worker worker = new Worker();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
@@ -96,9 +94,7 @@ public final class SubjectWorkload extends Workload {
     /** @param messages each is [value, partition, offset] */
     void received(String way, List<List<Long>> messages) {
         if (!messages.isEmpty()) {
-            long process = history().newProcess();
-            history().invoke(process, "subject-receive", null);
-            history().complete(process, Type.OK, "subject-receive", List.of(way, messages));
+            history().observe("subject-receive", List.of(way, messages));
             messages.forEach(message -> received.put(message.get(0), way));
         }
     }
@@ -113,7 +109,7 @@ public final class SubjectWorkload extends Workload {
     private void publishNext(String way, Random random) {
         boolean isLive = way.equals("live");
         String subject = isLive ? live.anySubject(random) : "kept." + random.nextInt(SUBJECTS_PER_WAY) + "." + way;
-        long value = nextValue.getAndIncrement();
+        long value = nextValue();
         long process = history().newProcess();
         history().invoke(process, "subject-publish", List.of(way, value));
         long began = System.nanoTime();
@@ -213,17 +209,16 @@ public final class SubjectWorkload extends Workload {
 
     @Override
     public void readAll() {
-        long deadline = System.nanoTime() + FINAL_PATIENCE.toNanos();
         Random random = new Random(0);
         if (isRestored) { // positions and subscriptions have ended with the old cluster
             follower.position = "";
             received.values().removeIf("follow"::equals);
             live.change(random);
         }
-        while (!received.keySet().containsAll(acknowledged) && System.nanoTime() - deadline < 0) {
+        repeatUntil(() -> received.keySet().containsAll(acknowledged), FINAL_PATIENCE, () -> {
             follower.take(random);
             worker.take(random);
-        }
+        });
         for (String way : List.of("follow", "lease")) {
             long process = history().newProcess();
             history().invoke(process, "subject-end", way);

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,6 @@ public final class TransactionWorkload extends Workload {
 
     private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(6);
 
-    private final AtomicLong nextValue = new AtomicLong();
     private final Map<String, Object> kafka;
 
     public TransactionWorkload(Environment environment, Path folder, long beganNanos, long seed) throws IOException {
@@ -80,10 +78,6 @@ public final class TransactionWorkload extends Workload {
                 reads.readCopies(kind.topic, values, () -> last.take(nothingRare()));
             }
         }
-    }
-
-    long nextValue() {
-        return nextValue.getAndIncrement();
     }
 
     /** Takes a transactional id over; null if the cluster cannot be reached now. */

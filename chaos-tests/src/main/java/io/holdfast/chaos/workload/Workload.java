@@ -26,7 +26,9 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,7 @@ public abstract class Workload implements AutoCloseable {
     private final History history;
     private final long seed;
     private final List<Thread> threads = new ArrayList<>();
+    private final AtomicLong nextValue = new AtomicLong();
     private final AtomicLong okCount = new AtomicLong();
     private final List<Sample> samples = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean stopping;
@@ -93,6 +96,15 @@ public abstract class Workload implements AutoCloseable {
 
     final HoldfastClient client() {
         return client;
+    }
+
+    /** A number that no other message of this workload has. */
+    final long nextValue() {
+        return nextValue.getAndIncrement();
+    }
+
+    final List<Long> nextValues(int count) {
+        return Stream.generate(this::nextValue).limit(count).toList();
     }
 
     /** Creates the topics and groups of the workload, before there are faults. */
@@ -326,6 +338,22 @@ public abstract class Workload implements AutoCloseable {
                 return bound - 1;
             }
         };
+    }
+
+    /**
+     * Gives up without an error, because the checker reports what is missing.
+     *
+     * @return whether the condition became true in time
+     */
+    static boolean repeatUntil(BooleanSupplier isDone, Duration limit, Runnable step) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (!isDone.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            step.run();
+        }
+        return true;
     }
 
     static void pause(long ms) {
