@@ -1,4 +1,6 @@
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender"><target>System.err</target><encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %msg%n</pattern></encoder></appender>
+  <!-- They warn at each retry. The process of a chaos scenario writes to the console of the build. -->
+  <logger name="org.apache.kafka.clients" level="ERROR"/>
   <root level="WARN"><appender-ref ref="out"/></root>
 </configuration>
