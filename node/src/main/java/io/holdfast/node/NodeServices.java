@@ -69,8 +69,7 @@ final class NodeServices {
                                 .around(operations.remembering(base.server))),
                 threads.requests,
                 threads.timer,
-                base.memory,
-                base.responses);
+                base.memory);
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);

@@ -4,7 +4,6 @@ import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
-import io.holdfast.node.response.ResponseBudget;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -25,8 +24,7 @@ public record NodeContext(
         ApiRegistry api,
         Executor executor,
         ScheduledExecutorService timer,
-        MemoryBudget memory,
-        ResponseBudget responses) {
+        MemoryBudget memory) {
 
     /** The context of a request that this node makes on its own behalf. */
     public RequestContext ownRequest() {

@@ -59,18 +59,7 @@ public final class EmbeddedGateways {
     private static NodeContext node(ClusterState state, ScheduledExecutorService threads) {
         AccessControl access = new AccessControl(state, false, new AuditLog(null));
         return new NodeContext(
-                null,
-                state,
-                null,
-                access,
-                null,
-                null,
-                null,
-                null,
-                threads,
-                threads,
-                TestMemory.ofDefaultNode(),
-                TestResponses.ample());
+                null, state, null, access, null, null, null, null, threads, threads, TestMemory.ofDefaultNode());
     }
 
     /**
@@ -92,8 +81,7 @@ public final class EmbeddedGateways {
                 null,
                 Runnable::run,
                 timer,
-                TestMemory.ofDefaultNode(),
-                TestResponses.ample());
+                TestMemory.ofDefaultNode());
         router = LiveRouter.of(node, new LiveBus(config.live(), TestMemory.ofDefaultNode(), registry), guard.rates());
         return new GatewayContext(node, new GatewayOperations(guard), router);
     }

@@ -13,7 +13,6 @@ import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.TestResponses;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
@@ -80,18 +79,7 @@ class KafkaProduceAuditTest {
     /** Sends the request as a client that has no permissions. */
     private void produce() {
         NodeContext node = new NodeContext(
-                null,
-                state,
-                null,
-                access,
-                null,
-                null,
-                null,
-                null,
-                Runnable::run,
-                null,
-                TestMemory.ofDefaultNode(),
-                TestResponses.ample());
+                null, state, null, access, null, null, null, null, Runnable::run, null, TestMemory.ofDefaultNode());
         new KafkaProduce(new KafkaContext(
                         new GatewayContext(node, null, null), node, null, new BatchWriter(state, access, null)))
                 .produce(

@@ -26,7 +26,6 @@ import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.TestResponses;
 import io.holdfast.node.security.AccessGuard;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -102,8 +101,7 @@ final class RouterScene {
                         null,
                         time,
                         never,
-                        TestMemory.ofDefaultNode(),
-                        TestResponses.ample()),
+                        TestMemory.ofDefaultNode()),
                 bus,
                 new AccessGuard(access, state, time, never).rates(),
                 log.sender(time),

@@ -11,7 +11,6 @@ import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.AbortTransactionResponse;
 import io.holdfast.v1.CommitTransactionResponse;
 import io.holdfast.v1.ErrorReason;
@@ -46,8 +45,7 @@ class NodeTransactionsTest {
                     null,
                     Runnable::run,
                     null,
-                    TestMemory.ofDefaultNode(),
-                    TestResponses.ample()),
+                    TestMemory.ofDefaultNode()),
             new Coordinator(),
             (task, delayNanos) -> task.run());
 

@@ -20,7 +20,6 @@ import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.TestResponses;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
 import io.holdfast.v1.Delivery;
@@ -78,8 +77,7 @@ class KafkaShareSessionTest {
                 null,
                 Runnable::run,
                 null,
-                TestMemory.ofDefaultNode(),
-                TestResponses.ample());
+                TestMemory.ofDefaultNode());
         return new KafkaContext(new GatewayContext(node, operations, null), node, null, null);
     }
 

@@ -16,7 +16,6 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.TestMemory;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.response.TestResponses;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.TopicConfig;
@@ -28,19 +27,8 @@ import org.junit.jupiter.api.Test;
 
 class FollowedTopicsTest {
     /** Homes that list their subjects need nothing of it. */
-    private static final NodeContext NODE = new NodeContext(
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            TestMemory.ofDefaultNode(),
-            TestResponses.ample());
+    private static final NodeContext NODE =
+            new NodeContext(null, null, null, null, null, null, null, null, null, null, TestMemory.ofDefaultNode());
 
     @Test
     void shouldKeepAFormerHomeWhenItsFiltersChange() throws IOException {
