@@ -28,7 +28,7 @@ public final class GroupConfigs {
 
     private static final int FAILURES_MAX_MAX = 1000;
     private static final int IN_FLIGHT_MAX_DEFAULT = 10_000;
-    static final int IN_FLIGHT_MAX_MAX = 100_000;
+    public static final int IN_FLIGHT_MAX_MAX = 100_000;
 
     private GroupConfigs() {}
 
@@ -49,7 +49,7 @@ public final class GroupConfigs {
     }
 
     /** Validates a configuration and fills in the defaults. */
-    static QueueConfig complete(QueueConfig config) {
+    public static QueueConfig complete(QueueConfig config) {
         QueueConfig.Builder full = config.toBuilder();
         if (!config.hasStart()) {
             full.setStart(Start.newBuilder().setEarliest(true));
@@ -103,7 +103,7 @@ public final class GroupConfigs {
     }
 
     /** RabbitMQ lets a quorum queue have any delivery limit. */
-    static int failuresMaxMax(QueuePriority priority) {
+    public static int failuresMaxMax(QueuePriority priority) {
         return priority == QueuePriority.QUEUE_PRIORITY_QUORUM ? Integer.MAX_VALUE : FAILURES_MAX_MAX;
     }
 

@@ -15,7 +15,6 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.QuorumQueues;
 import io.holdfast.node.placement.TopicPlan;
-import io.holdfast.node.queue.QueueConfigs;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;

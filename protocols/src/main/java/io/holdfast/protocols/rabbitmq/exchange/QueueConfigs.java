@@ -1,9 +1,10 @@
-package io.holdfast.node.queue;
+package io.holdfast.protocols.rabbitmq.exchange;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.QuorumQueues;
+import io.holdfast.node.queue.GroupConfigs;
 import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueDeclaration;
@@ -20,19 +21,19 @@ import java.time.Duration;
  * @param topic has no number of replicas, which depends on the cluster
  * @param group complete: defaults are filled in
  */
-public record QueueConfigs(TopicConfig topic, QueueConfig group) {
+record QueueConfigs(TopicConfig topic, QueueConfig group) {
     private static final TopicConfig TOPIC = TopicConfig.newBuilder()
             .setPartitions(1)
             .setSettled(SettledRetention.SETTLED_RETENTION_WORK_QUEUE)
             .build();
 
     /** @throws Refusal if a queue group cannot have these settings */
-    public static QueueConfigs of(String namespace, String queue, QueueSettings settings) {
+    static QueueConfigs of(String namespace, String queue, QueueSettings settings) {
         return of(namespace, queue, settings, QueuePriority.QUEUE_PRIORITY_UNSPECIFIED);
     }
 
     /** For a queue with the rules of {@link QuorumQueues}. */
-    public static QueueConfigs ofQuorum(QueueDeclaration queue) {
+    static QueueConfigs ofQuorum(QueueDeclaration queue) {
         QueueSettings settings = QueueSettings.of(QuorumQueues.effective(queue));
         return of(queue.getNamespace(), queue.getName(), settings, QueuePriority.QUEUE_PRIORITY_QUORUM);
     }
