@@ -18,7 +18,7 @@ x-node: &node
 
 x-cluster: &cluster
   # Anyone who can connect to a node can read and change everything. To change that, mount the certificates, and replace this
-  # setting by HOLDFAST_SECURITY_CERTIFICATES with their folder: see docs/security.md.
+  # setting by HOLDFAST_SECURITY_CERTIFICATES with their folder: see docs/operate/security.md.
   HOLDFAST_SECURITY: insecure
   HOLDFAST_CLUSTER_INITIAL_NODES: 1@node-1:7403,2@node-2:7403,3@node-3:7403
 

@@ -21,7 +21,7 @@ listen:
   api-port: 7400
   # Raft between nodes.
   raft-port: 7401
-  # HTTP: the API as JSON (docs/http.md), /metrics, /health/live and /health/ready. 0: off.
+  # HTTP: the API as JSON (docs/protocols/http.md), /metrics, /health/live and /health/ready. 0: off.
   http-port: 7402
   # Further names by which browsers and programs reach the HTTP port, separated by commas, such as the name of a reverse proxy.
   # Without security.certificates, the node refuses other names that a site on the internet could own. It knows node.host, and
@@ -179,7 +179,7 @@ sessions:
   # Heap for the sessions of MQTT's clients in the cluster; each of their 8 shards gets an eighth. A session with one subscription
   # takes about 500 bytes. A full shard refuses new sessions and subscriptions. One user gets at most three quarters.
   # Use the same value on all nodes.
-  # Sessions get less if the state of a node has no room for so much: see "Memory" in docs/operating.md.
+  # Sessions get less if the state of a node has no room for so much: see "Memory" in docs/operate/operating.md.
   memory: 96MiB
   # Messages that a partition of the topic holdfast-mqtt keeps beyond its retention, because sessions wait for them. At this size it
   # refuses new messages. A filter that has a quarter of it makes the partition refuse the messages of that filter.

@@ -40,8 +40,8 @@ class DocumentedClusterIT {
         shell.run("export HOLDFAST_ADDRESS=127.0.0.1:" + port);
         shell.run("ln -s " + CLUSTER + "/certificates certs");
         try {
-            run(commands("security.md", "Secure a cluster"));
-            run(commands("security.md", "Users"));
+            run(commands("operate/security.md", "Secure a cluster"));
+            run(commands("operate/security.md", "Users"));
             try (HoldfastClient client = HoldfastClient.connect(ClientSettings.builder("127.0.0.1:" + port)
                     .certificates(folder.resolve("certs/admin"))
                     .build())) {
@@ -61,17 +61,17 @@ class DocumentedClusterIT {
     private void useCredentials(HoldfastClient client) throws Exception {
         client.security().updateUser("billing", user -> user.password(PASSWORD));
         apiKey = client.security().createApiKey("billing", "for a test", null).secret();
-        run(commands("http.md", "Security"));
-        run(commands("security.md", "All administrators are lost"));
+        run(commands("protocols/http.md", "Security"));
+        run(commands("operate/security.md", "All administrators are lost"));
         assertThat(client.security().users()).anyMatch(user -> user.name().equals("anna"));
     }
 
     private void changeNodes(HoldfastClient client) throws Exception {
         client.topics().create("orders", 2, 1);
-        run(commands("operating.md", "Change the number of replicas"));
-        run(commands("operating.md", "Add a node"));
-        run(commands("operating.md", "Drain a node"));
-        List<String> removals = commands("operating.md", "Remove or replace a node");
+        run(commands("operate/operating.md", "Change the number of replicas"));
+        run(commands("operate/operating.md", "Add a node"));
+        run(commands("operate/operating.md", "Drain a node"));
+        List<String> removals = commands("operate/operating.md", "Remove or replace a node");
         run(removals.stream().filter(line -> !line.contains("replace")).toList());
         // Node 2 returns as a new node, and replaces node 4.
         LocalNode removed = LocalCluster.find(folder.resolve(CLUSTER)).node(2);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A worker of Kafka Connect and MirrorMaker 2, with the files of docs/kafka.md. MirrorMaker copies from and to a real Kafka. */
+/** A worker of Kafka Connect and MirrorMaker 2, with the files of docs/protocols/kafka.md. MirrorMaker copies from and to a real Kafka. */
 class KafkaConnectIT extends KafkaCluster {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final int RECORDS = 1_000;
@@ -73,7 +73,7 @@ class KafkaConnectIT extends KafkaCluster {
         String rest = "http://127.0.0.1:" + FreePort.find();
         Files.writeString(
                 folder.resolve("worker.properties"),
-                DocumentedSection.of("kafka.md", "Kafka Connect")
+                DocumentedSection.of("protocols/kafka.md", "Kafka Connect")
                                 .code("properties")
                                 .replaceFirst("holdfast-1.*", cluster.kafkaAddress(1))
                         + "listeners = " + rest + "\nplugin.discovery = service_load\n");
@@ -102,7 +102,7 @@ class KafkaConnectIT extends KafkaCluster {
         fill(source, partition);
         Files.writeString(
                 folder.resolve("mm2.properties"),
-                DocumentedSection.of("kafka.md", "Move from Kafka, or back")
+                DocumentedSection.of("protocols/kafka.md", "Move from Kafka, or back")
                                 .code("properties")
                                 .replace("kafka-1:9092", kafka)
                                 .replace("holdfast-1:9092", holdfast)

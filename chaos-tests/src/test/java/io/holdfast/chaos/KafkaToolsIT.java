@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's command-line tools on a secured node, with the commands of docs/kafka.md. */
+/** Kafka's command-line tools on a secured node, with the commands of docs/protocols/kafka.md. */
 class KafkaToolsIT extends HealthyCluster {
     private static final String PASSWORD = "correct-horse-battery";
 
@@ -35,7 +35,7 @@ class KafkaToolsIT extends HealthyCluster {
         shell = KafkaPrograms.shell(folder);
         Files.writeString(
                 folder.resolve("admin.properties"),
-                DocumentedSection.of("kafka.md", "Permissions")
+                DocumentedSection.of("protocols/kafka.md", "Permissions")
                         .code("properties")
                         .replace("certs/admin", cluster.certificates().toString())
                         .replace("...", PASSWORD));
@@ -71,7 +71,8 @@ class KafkaToolsIT extends HealthyCluster {
     @Test
     void shouldSetPasswordsQuotasAndPermissions() throws Exception {
         client.topics().create("orders", 1, 1);
-        for (String command : DocumentedSection.of("kafka.md", "Permissions").commands()) {
+        for (String command :
+                DocumentedSection.of("protocols/kafka.md", "Permissions").commands()) {
             if (command.startsWith("kafka-")) {
                 shell.run(command.replace("node-1.example:9092", cluster.kafkaAddress(1))
                         .replace("...", PASSWORD));

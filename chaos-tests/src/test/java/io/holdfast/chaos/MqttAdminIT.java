@@ -66,7 +66,7 @@ class MqttAdminIT extends HealthyCluster {
     @Test
     void shouldRunTheCommandsOfTheManual() throws Exception {
         List<String> printed = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs", "mqtt.md"))) {
+        for (String line : Files.readAllLines(Path.of("..", "docs", "protocols/mqtt.md"))) {
             if (line.startsWith("    ")) {
                 printed.add(runLine(line.replaceFirst(" # .*", "")));
             }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the programs of docs/security.md. They log in with an API key, and list the topics that their user may see. */
+/** Runs the programs of docs/operate/security.md. They log in with an API key, and list the topics that their user may see. */
 class SecuredProgramsIT extends HealthyCluster {
     private static final String PYTHON = "/usr/bin/python3";
 
@@ -84,7 +84,7 @@ class SecuredProgramsIT extends HealthyCluster {
     }
 
     private static String program(String language) throws IOException {
-        return DocumentedSection.of("security.md", "Users")
+        return DocumentedSection.of("operate/security.md", "Users")
                 .code(language)
                 .replace("node-1.example:7400", cluster.address(1));
     }

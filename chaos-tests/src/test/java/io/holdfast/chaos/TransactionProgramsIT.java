@@ -133,7 +133,7 @@ class TransactionProgramsIT extends KafkaCluster {
         String rest = "http://127.0.0.1:" + FreePort.find();
         Files.writeString(
                 folder.resolve("worker.properties"),
-                DocumentedSection.of("kafka.md", "Kafka Connect")
+                DocumentedSection.of("protocols/kafka.md", "Kafka Connect")
                                 .code("properties")
                                 .replaceFirst("holdfast-1.*", cluster.kafkaAddress(1))
                         + """

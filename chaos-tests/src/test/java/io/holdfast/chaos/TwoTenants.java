@@ -33,7 +33,8 @@ abstract class TwoTenants extends HealthyCluster {
                         RunningCluster.MQTT,
                         RunningCluster.NATS));
         for (String tenant : List.of(SHOP, BANK)) {
-            for (String command : DocumentedSection.of("security.md", "Tenants").commands()) {
+            for (String command :
+                    DocumentedSection.of("operate/security.md", "Tenants").commands()) {
                 administer(command.replace(SHOP, tenant));
             }
             client.security().createUser(tenant, PASSWORD, List.of(tenant));

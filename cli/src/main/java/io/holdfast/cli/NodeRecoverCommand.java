@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Recovers the metadata after most of the nodes that vote on them are lost for good. Works on the data directory of a stopped node. Without --yes it only prints the plan.",
             "",
-            "Stop all survivors, and print the plan of each. Confirm it on the one with the newest metadata entry. Run it with --adopt on the others. See docs/recovery.md."
+            "Stop all survivors, and print the plan of each. Confirm it on the one with the newest metadata entry. Run it with --adopt on the others. See docs/operate/recovery.md."
         })
 final class NodeRecoverCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DATA_DIR", description = "The node.data-dir of a survivor.")

@@ -68,7 +68,7 @@ final class UpCommand implements Callable<Integer> {
         }
         if (secure && cluster.security().certificates() == null) {
             Output.error("holdfast up: the cluster in " + folder
-                    + " is not secured: docs/security.md says how to change that");
+                    + " is not secured: docs/operate/security.md says how to change that");
             return Main.EXIT_USAGE;
         }
         while (cluster.nodes().size() < nodes) {

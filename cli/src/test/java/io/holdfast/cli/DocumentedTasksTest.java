@@ -44,33 +44,33 @@ class DocumentedTasksTest {
 
     @Test
     void shouldRunTheCommandsOfTheGuide() throws Exception {
-        assertThat(run("guide.md", "topic create notes")).isGreaterThan(10);
+        assertThat(run("guide/guide.md", "topic create notes")).isGreaterThan(10);
     }
 
     @Test
     void shouldRunTheCommandsForSubjects() throws Exception {
-        assertThat(run("subjects.md", "topic list")).isGreaterThan(7);
+        assertThat(run("guide/subjects.md", "topic list")).isGreaterThan(7);
     }
 
     @Test
     void shouldRunTheCommandsForSnapshots() throws Exception {
-        assertThat(run("snapshots.md", "topic list")).isGreaterThan(8);
+        assertThat(run("guide/snapshots.md", "topic list")).isGreaterThan(8);
     }
 
     @Test
     void shouldRunTheCommandsForOperators() throws Exception {
-        assertThat(run("operating.md", "queue create orders billing")).isGreaterThan(25);
+        assertThat(run("operate/operating.md", "queue create orders billing")).isGreaterThan(25);
     }
 
     @Test
     void shouldRunTheCommandsForUsersAndPermissions() throws Exception {
-        assertThat(run("security.md", "topic create invoices")).isGreaterThan(8);
+        assertThat(run("operate/security.md", "topic create invoices")).isGreaterThan(8);
     }
 
     @Test
     void shouldRunTheCommandsForExchanges() throws Exception {
         Files.writeString(folder.resolve("definitions.json"), "{\"queues\": [{\"name\": \"moved\"}]}");
-        assertThat(run("amqp.md", "topic list")).isGreaterThan(10);
+        assertThat(run("protocols/amqp.md", "topic list")).isGreaterThan(10);
     }
 
     @Test
@@ -80,7 +80,7 @@ class DocumentedTasksTest {
 
     @Test
     void shouldApplyTheFileWithTopicsAndGroups() throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "operating.md"));
+        String page = Files.readString(Path.of("..", "docs", "operate/operating.md"));
         int from = page.indexOf("    topics:\n");
         Files.writeString(
                 folder.resolve("cluster.yaml"),

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/http.md, docs/transactions.md and docs/pubsub.md, in their order, with one node. */
+/** Runs the commands of docs/protocols/http.md, docs/guide/transactions.md and docs/protocols/pubsub.md, in their order, with one node. */
 class HttpExamplesTest {
     private static final Pattern TOKEN = Pattern.compile("\"leaseToken\":\"([^\"]+)\"");
     private static final Pattern TRANSACTION = Pattern.compile("\"(?:transaction|next)\":(\\{[^}]+})");
@@ -33,9 +33,9 @@ class HttpExamplesTest {
 
     @Test
     void shouldRunTheExamples(@TempDir Path data) throws Exception {
-        List<String> lines = Files.readAllLines(Path.of("..", "docs", "http.md"));
+        List<String> lines = Files.readAllLines(Path.of("..", "docs", "protocols/http.md"));
         List<String> examples = Stream.concat(
-                        lines.stream(), Files.readAllLines(Path.of("..", "docs", "transactions.md")).stream())
+                        lines.stream(), Files.readAllLines(Path.of("..", "docs", "guide/transactions.md")).stream())
                 .filter(line -> line.startsWith("    curl ") && line.contains("localhost:7402"))
                 .map(String::trim)
                 .toList();
@@ -75,7 +75,7 @@ class HttpExamplesTest {
         String host = OneNode.newHost();
         List<String> answers = new ArrayList<>();
         try (Node node = OneNode.start(data, host)) {
-            for (String line : Files.readAllLines(Path.of("..", "docs", "pubsub.md"))) {
+            for (String line : Files.readAllLines(Path.of("..", "docs", "protocols/pubsub.md"))) {
                 if (line.startsWith("    curl ")) {
                     answers.add(
                             run(line.replace("localhost", host).replace("curl ", "curl -sS --fail-with-body "), false));

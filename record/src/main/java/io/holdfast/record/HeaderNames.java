@@ -29,7 +29,7 @@ public final class HeaderNames {
     /** A gateway puts this before the name of a client's header if that name is reserved. */
     public static final String ESCAPE_PREFIX = "holdfast-header.";
 
-    /** Start of the names of a dead letter's headers, which say where it comes from (docs/semantics.md). */
+    /** Start of the names of a dead letter's headers, which say where it comes from (docs/guide/guarantees.md). */
     public static final String DEAD_LETTER_PREFIX = "holdfast-dlq-";
 
     /** On a dead letter, the value of {@link #TTL_MS}. The dead letter itself does not expire. */

@@ -51,7 +51,7 @@ class SnippetsTest {
                 HoldfastClient client = node.connect()) {
             client.topics().create("orders", 1, 1);
             client.topics().create("videos", 1, 1);
-            assertThat(run("docs/guide.md", node)).isGreaterThan(4);
+            assertThat(run("docs/guide/guide.md", node)).isGreaterThan(4);
         }
     }
 
@@ -61,7 +61,7 @@ class SnippetsTest {
                 HoldfastClient client = node.connect()) {
             client.topics().create("orders", 1, 1);
             client.topics().create("invoices", 1, 1);
-            assertThat(run("docs/transactions.md", node)).isEqualTo(3);
+            assertThat(run("docs/guide/transactions.md", node)).isEqualTo(3);
         }
     }
 
@@ -76,7 +76,7 @@ class SnippetsTest {
                                     .partitions(1)
                                     .subjects(List.of("orders.>"))
                                     .build());
-            assertThat(run("docs/subjects.md", node)).isEqualTo(3);
+            assertThat(run("docs/guide/subjects.md", node)).isEqualTo(3);
         }
     }
 

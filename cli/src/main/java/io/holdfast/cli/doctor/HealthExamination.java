@@ -136,7 +136,7 @@ final class HealthExamination {
     private String recovery(List<Replication> groups) {
         Set<Integer> lost = nodes(groups, State.DOWN, State.EMPTY);
         if (lost.isEmpty()) {
-            return "repair the damaged replicas, or restore a backup: see \"Data is damaged\" in docs/operating.md";
+            return "repair the damaged replicas, or restore a backup: see \"Data is damaged\" in docs/operate/operating.md";
         }
         Set<Integer> down = nodes(groups, State.DOWN);
         String first = groups.get(0).condition() == Condition.MAJORITY_LOST || down.isEmpty()
@@ -144,7 +144,7 @@ final class HealthExamination {
                 : "start the nodes that are down (" + list(down) + "). Only if their data is gone for good: ";
         return first + "save what is left with holdfast backup create --any-replica FOLDER; "
                 + (isMetadataStuck ? "stop the survivors, run holdfast node recover DATA_DIR, and start them; " : "")
-                + "then run holdfast cluster recover --lost " + list(lost) + " (docs/recovery.md)";
+                + "then run holdfast cluster recover --lost " + list(lost) + " (docs/operate/recovery.md)";
     }
 
     private void draining(HealthDescription.DrainingGroup group) {

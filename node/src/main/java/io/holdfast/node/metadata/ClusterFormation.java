@@ -251,7 +251,7 @@ public final class ClusterFormation {
         if (!identity.clusterId().isEmpty()) {
             LOG.warn(
                     "waiting to join cluster {}, which needs a majority of the nodes that vote on its metadata."
-                            + " If that majority is lost for good, run 'holdfast node recover' on a survivor (docs/recovery.md)",
+                            + " If that majority is lost for good, run 'holdfast node recover' on a survivor (docs/operate/recovery.md)",
                     identity.clusterId());
         } else if (claim != null) {
             LOG.warn(

@@ -74,7 +74,7 @@ class ErrorsTest {
     @Test
     void shouldBeExplainedInTheDocumentation() throws IOException {
         Map<String, String> explained = new HashMap<>();
-        for (String line : Files.readAllLines(Path.of("..", "docs", "errors.md"))) {
+        for (String line : Files.readAllLines(Path.of("..", "docs", "reference/errors.md"))) {
             Matcher row = EXPLAINED.matcher(line);
             if (row.find()) {
                 explained.put(row.group("reason"), row.group("code"));

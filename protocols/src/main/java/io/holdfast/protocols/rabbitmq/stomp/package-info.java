@@ -1,4 +1,4 @@
-/** STOMP 1.0 to 1.2, with the destinations and headers of RabbitMQ. See docs/stomp.md. */
+/** STOMP 1.0 to 1.2, with the destinations and headers of RabbitMQ. See docs/protocols/stomp.md. */
 @NullMarked
 package io.holdfast.protocols.rabbitmq.stomp;
 
