@@ -16,6 +16,19 @@
  * </table>
  *
  * <p>Failures are {@link io.holdfast.client.HoldfastException}s. Classes are thread-safe unless their description says otherwise.
+ *
+ * <p>A client closes all that it created ({@code OpenParts}): consumers first and producers last, because handlers send records. It waits
+ * for a limited time, since failing at once would give an unknown outcome to records that could be stored.
+ *
+ * <p>A queue consumer that closes first ends its stream, and then releases its records over a second stream without credit. Otherwise the
+ * node would lease them to it again. A node releases nothing when a connection breaks, because the client may still be processing.
+ *
+ * <p>If any attempt of a write had no answer, its outcome is UNKNOWN, whatever the last attempt returned.
+ *
+ * <p>If the client has never reached a node at its announced address, calls fail after 5 s, and the error names the setting.
+ *
+ * <p>{@code commitOffsets} refuses a consumer that commits by itself: it could commit the inputs of a transaction that fails. A commit
+ * without an answer stays in doubt, and the next commit, begin or poll asks again.
  */
 @NullMarked
 package io.holdfast.client;

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Accounts for every acknowledged message at every consumer, by the rule of {@link MatrixLedger}. docs/chaos.md has the operations.
+ * Accounts for every acknowledged message at every consumer, by the rule of {@link MatrixLedger}.
  * Duplicates and messages that were not owed are permitted.
  *
  * <ul>
@@ -23,6 +23,11 @@ import java.util.function.Function;
  *   <li>too-few: a consumer was owed too few messages of a publisher to judge the pair
  *   <li>unexpected: received and never published
  * </ul>
+ *
+ * <p>{@code matrix-plan} comes first. Its objects "publishers" and "consumers" have, by name, the list of prefixes that each sends or must
+ * get. {@code matrix-create} and {@code matrix-remove} consumer: its destination exists from the ok, or until the invoke.
+ * {@code matrix-publish} [publisher, prefix, v]. {@code matrix-receive} [consumer, v]. {@code matrix-error} names a client whose request
+ * has failed, and is not judged.
  */
 public final class MatrixChecker implements Checker {
     private static final int COLUMN_WIDTH_MIN = 7;

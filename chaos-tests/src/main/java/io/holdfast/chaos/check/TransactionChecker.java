@@ -25,6 +25,9 @@ import java.util.TreeMap;
  *   <li>hanging-transaction: a final read did not reach the end of the log
  *   <li>missing-copy, duplicate-copy, phantom-copy: a consumer that copies each value in a transaction did not do so exactly once
  * </ul>
+ *
+ * <p>{@code txn-read} null, ok [[key, offset, v], ...] reads from the start of each key. {@code txn-copies} null, ok [v, ...] has all that
+ * the copier named by "node" has written.
  */
 public final class TransactionChecker implements Checker {
     private final Findings findings = new Findings();

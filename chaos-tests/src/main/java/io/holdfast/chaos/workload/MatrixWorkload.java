@@ -26,6 +26,13 @@ import java.util.stream.Stream;
  *
  * <p>A subject is {@code TOPIC.KIND.NUMBER}, and its first two tokens are its prefix. The topic lists its name and the kind {@code home}.
  * The subjects of the second topic have no lasting consumer, which would hide that a node misses their first binding or session.
+ *
+ * <p>For NATS, a PONG without an earlier error is the acknowledgement. Messages to subjects without a home are owed to queues, and to
+ * sessions unless NATS sent them.
+ *
+ * <p>The consumers {@code ttl}, {@code delay} and {@code reject} receive dead letters: of a queue in which messages expire, of a delay
+ * queue with {@code x-expires}, and of auto-delete queues whose worker rejects everything. Those whose names begin with {@code new-}
+ * replace their destination every few seconds.
  */
 public final class MatrixWorkload extends Workload {
     static final String TOPIC = "matrix";
