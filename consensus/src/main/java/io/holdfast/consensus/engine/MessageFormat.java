@@ -53,7 +53,7 @@ final class MessageFormat {
             return;
         }
         if (message instanceof Message.Appended m) {
-            write(APPENDED, false, false, m.term(), m.matched(), m.flushed(), m.commit(), to);
+            write(APPENDED, m.awaitsCommits(), false, m.term(), m.matched(), m.flushed(), m.commit(), to);
         } else if (message instanceof Message.VoteRequest m) {
             write(VOTE_REQUEST, m.isTrial(), m.isTransfer(), m.term(), m.lastIndex(), m.lastTerm(), 0, to);
         } else if (message instanceof Message.Vote m) {
@@ -123,7 +123,7 @@ final class MessageFormat {
                         case VOTE_REQUEST -> new Message.VoteRequest(term, flag1, flag2, number1, number2);
                         case VOTE -> new Message.Vote(term, flag1, flag2);
                         case APPEND -> new Message.Append(term, number1, number2, number3, flag1, entries);
-                        case APPENDED -> new Message.Appended(term, number1, number2, number3);
+                        case APPENDED -> new Message.Appended(term, number1, number2, number3, flag1);
                         case MISMATCH -> new Message.Mismatch(term, number1, number2);
                         case CHECKPOINT_OFFER -> new Message.CheckpointOffer(term, number1);
                         case TAKE_OVER -> new Message.TakeOver(term);

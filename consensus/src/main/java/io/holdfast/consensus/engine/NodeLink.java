@@ -108,6 +108,11 @@ final class NodeLink {
         }
     }
 
+    /** Lets the next frame leave in this turn, because a reader waits for a commit in it. */
+    void expedite() {
+        isUrgent = true;
+    }
+
     /** Tells the node that this one lives, and that it leads these groups. */
     void putLeaderships(Map<GroupId, Message.Leading> led) {
         flush();

@@ -265,9 +265,16 @@ final class OpenGroup implements MemberOutput {
     public void send(String to, Message message) {
         if (to.equals(self)) {
             loop.execute(() -> loop.receive(self, id, message));
+        } else if (message instanceof Message.Appended answer && machine.awaitsCommits()) {
+            loop.links().to(to).put(id, answer.awaitingCommits());
         } else {
             loop.links().to(to).put(id, message);
         }
+    }
+
+    @Override
+    public void expedite(String to) {
+        loop.links().to(to).expedite();
     }
 
     @Override

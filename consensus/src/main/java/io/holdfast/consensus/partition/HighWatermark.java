@@ -71,6 +71,10 @@ final class HighWatermark {
         return () -> waiting.remove(ticket);
     }
 
+    boolean hasWaiters() {
+        return !waiting.isEmpty();
+    }
+
     int waiters() {
         return waiting.size();
     }

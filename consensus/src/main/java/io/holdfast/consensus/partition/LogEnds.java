@@ -7,9 +7,9 @@ package io.holdfast.consensus.partition;
  * @param applied the high watermark
  * @param stable the first offset of the oldest open transaction, or the high watermark
  */
-record LogEnds(HighWatermark applied, HighWatermark stable) {
+record LogEnds(HighWatermark applied, HighWatermark stable, CommitDemand demand) {
     LogEnds() {
-        this(new HighWatermark(), new HighWatermark());
+        this(new HighWatermark(), new HighWatermark(), new CommitDemand());
     }
 
     void advance(long highWatermark, long stableOffset) {
@@ -26,6 +26,13 @@ record LogEnds(HighWatermark applied, HighWatermark stable) {
     void wakeAll() {
         applied.wakeAll();
         stable.wakeAll();
+    }
+
+    boolean awaitsCommits() {
+        if (applied.hasWaiters() || stable.hasWaiters()) {
+            demand.renew();
+        }
+        return demand.exists();
     }
 
     int waiters() {

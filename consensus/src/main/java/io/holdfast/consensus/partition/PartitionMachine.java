@@ -262,6 +262,11 @@ final class PartitionMachine extends GroupMachine {
     // ---- apply
 
     @Override
+    public boolean awaitsCommits() {
+        return ends.awaitsCommits();
+    }
+
+    @Override
     protected void awaitRoom() throws IOException {
         replacing.readLock().lock();
         try {

@@ -407,6 +407,11 @@ public final class PartitionReplica implements Replica {
         return ends.applied().whenPassed(offset, wake);
     }
 
+    @Override
+    public Runnable demandCommits() {
+        return ends.demand().hold();
+    }
+
     /** Number of reads that wait for records of this replica. */
     public int waiters() {
         return ends.waiters();
@@ -419,6 +424,7 @@ public final class PartitionReplica implements Replica {
 
     /** Like {@link #barrier()}, but does not count as use, so that callers that repeat it do not prevent hibernation. */
     public CompletableFuture<Void> quietBarrier() {
+        ends.demand().renew();
         return isSettled() ? barriers.fresh() : barrier();
     }
 
@@ -428,6 +434,7 @@ public final class PartitionReplica implements Replica {
     }
 
     private CompletableFuture<Void> fresh(Supplier<CompletableFuture<Void>> whenOpen) {
+        ends.demand().renew();
         if (isHibernated() && group.isMember()) {
             return activator
                     .confirmHibernation(this)

@@ -134,6 +134,11 @@ public abstract class GroupMachine {
     /** Called after each applied entry, when its effect and the new index are visible. */
     protected void applied() {}
 
+    /** Whether the leader should tell this replica of each commit at once, and not with its next message. Does not block. */
+    public boolean awaitsCommits() {
+        return true;
+    }
+
     // ---- payloads, for state machines that have them
 
     /**

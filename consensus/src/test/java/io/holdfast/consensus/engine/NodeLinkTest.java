@@ -110,6 +110,26 @@ class NodeLinkTest {
         });
     }
 
+    @Test
+    void shouldSendNewsOfACommitAtOnceToAFollowerThatAwaitsIt() throws Exception {
+        withLink(link -> {
+            try (Socket socket = connection(link)) {
+                DataInputStream received = afterPreamble(link, socket);
+                Message answer = new Message.Appended(1, 5, 5, 4).awaitingCommits();
+                Message commit = new Message.Append(1, 5, 1, 5, false, List.of());
+
+                link.put(GROUP, answer);
+                links.flush();
+                link.put(GROUP, commit);
+                link.expedite();
+                links.flush();
+
+                assertThat(nextMessages(received)).containsExactly(answer);
+                assertThat(nextMessages(received)).containsExactly(commit);
+            }
+        });
+    }
+
     /** Groups have entries with the same index and term, and a message may be sent again. */
     @Test
     void shouldSendEntriesOfAllSizesInOneFrame() throws Exception {

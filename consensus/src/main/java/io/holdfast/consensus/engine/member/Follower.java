@@ -20,6 +20,9 @@ final class Follower {
     /** The last {@link Message.Confirm} that the follower has answered. */
     long confirmedRound;
 
+    /** Whether the follower wants to learn of each commit at once. */
+    boolean awaitsCommits;
+
     boolean isProbing = true;
     /** Whether the member's node has said that it has no open replica. */
     boolean isAbsent;
@@ -42,6 +45,7 @@ final class Follower {
 
     void appended(Message.Appended answer) {
         isAbsent = false;
+        awaitsCommits = answer.awaitsCommits();
         matched = Math.max(matched, answer.matched());
         flushed = Math.max(flushed, answer.flushed());
         commit = answer.commit(); // a member that restarts has forgotten what is committed

@@ -96,6 +96,9 @@ final class Leadership {
                 }
                 if (follower.commitSent < log.commit() && follower.next > log.start()) {
                     send(name, follower, List.of(), false);
+                    if (follower.awaitsCommits) {
+                        out.expedite(name);
+                    }
                 }
             }
         });

@@ -8,6 +8,9 @@ public interface MemberOutput {
     /** Sends a message once everything that the log has received so far is on disk. The member may send one to itself. */
     void sendFlushed(String to, Message message);
 
+    /** Lets news of a commit leave for that member at once. Otherwise it may wait for the next message. */
+    default void expedite(String to) {}
+
     /** Whether the connection to that member takes entries now. If not, the member tries again with a later {@link Member#replicate}. */
     boolean accepts(String to);
 

@@ -43,8 +43,17 @@ public sealed interface Message {
      * @param matched up to here, the follower's log is equal to the leader's
      * @param flushed up to here, that is also on disk
      * @param commit last committed entry that the follower knows
+     * @param awaitsCommits whether the follower wants to learn of each commit at once
      */
-    record Appended(long term, long matched, long flushed, long commit) implements Message {}
+    record Appended(long term, long matched, long flushed, long commit, boolean awaitsCommits) implements Message {
+        public Appended(long term, long matched, long flushed, long commit) {
+            this(term, matched, flushed, commit, false);
+        }
+
+        public Appended awaitingCommits() {
+            return new Appended(term, matched, flushed, commit, true);
+        }
+    }
 
     /**
      * The follower's log has no such previous entry.

@@ -139,11 +139,16 @@ final class InboundCalls extends FrameReader {
     private void appendNow(long call, AppendEntriesRequestProto request) {
         try {
             RaftGroupId group = groupOf(request.getServerRequest());
-            if (RatisIds.group(group).isPartition()
-                    && !RatisMachine.of(servers.division(group)).unapplied().admits(request)) {
+            RatisMachine running = RatisMachine.of(servers.division(group));
+            if (RatisIds.group(group).isPartition() && !running.unapplied().admits(request)) {
                 throw new IOException(self + " must first apply the entries that it has");
             }
-            whenDone(call, unflushed.run(servers.of(group), request));
+            whenDone(
+                    call,
+                    unflushed
+                            .run(servers.of(group), request)
+                            .thenApply(answer ->
+                                    running.machine().awaitsCommits() ? answer : CommitNotices.canWait(answer)));
         } catch (IOException | RuntimeException e) {
             fail(call, e);
         }

@@ -57,6 +57,8 @@ final class PipelinedAppender extends LogAppenderBase {
     /** Confirmations that wait for an answer of the follower. */
     private final Confirmations confirmations = new Confirmations();
 
+    private final CommitNotices notices = new CommitNotices();
+
     private volatile boolean started;
     private volatile boolean stopped;
     /** Whether the follower has answered since the last error, so that several requests may be in flight. Set by steps. */
@@ -149,13 +151,12 @@ final class PipelinedAppender extends LogAppenderBase {
         return answer;
     }
 
-    /**
-     * Requests a heartbeat if one is due. Also requests one if the follower does not know the latest committed index and no request in
-     * flight will deliver it, because readers of the follower wait for it. Timer thread.
-     */
+    /** Requests a heartbeat if one is due, or if no other message has told the follower of a commit in time. Timer thread. */
     void tick() {
         checkNewMember();
-        if (data.isEmpty() && getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex()) {
+        if (data.isEmpty()
+                && getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex()
+                && getFollower().getLastRpcSendTime().elapsedTimeMs() >= CommitNotices.DELAY_MS_MAX) {
             triggerHeartbeat();
         } else if (heldBack || getHeartbeatWaitTimeMs() <= 0) {
             notifyLogAppender();
@@ -198,16 +199,15 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     /**
-     * Whether the only thing to do is to send the newest entry, which is in memory. If so, the thread that proposed it sends it, which
-     * avoids waking another thread.
+     * Whether the step sends at most a heartbeat, or the newest entry, which is in memory. If so, the calling thread runs it, which avoids
+     * waking another thread.
      */
     private boolean isSimple() {
-        return started
-                && !pausing
-                && !installing
-                && events.isEmpty()
-                && data.isEmpty()
-                && getFollower().getNextIndex() + 1 == getRaftLog().getNextIndex();
+        if (!started || pausing || installing || !events.isEmpty()) {
+            return false;
+        }
+        long unsent = getRaftLog().getNextIndex() - getFollower().getNextIndex();
+        return unsent == 0 || (unsent == 1 && data.isEmpty());
     }
 
     private void leave(Runnable event) {
@@ -254,6 +254,10 @@ final class PipelinedAppender extends LogAppenderBase {
         for (Runnable event = events.poll(); event != null; event = events.poll()) {
             event.run();
         }
+        if (isNoticeDue()) { // also if entries follow: the follower reads their commit index only after its flush
+            notices.sent(committedAtFollower());
+            triggerHeartbeat();
+        }
         while (isRunning() && !pausing && shouldSendAppendEntries()) {
             if (!link.isReady()) {
                 awaitLink();
@@ -280,6 +284,14 @@ final class PipelinedAppender extends LogAppenderBase {
             }
             send(call, request);
         }
+    }
+
+    private boolean isNoticeDue() {
+        return notices.isDue(committedAtFollower(), getFollower().getCommitIndex());
+    }
+
+    private long committedAtFollower() {
+        return Math.min(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
     }
 
     private boolean isHeldBack() {
@@ -332,6 +344,7 @@ final class PipelinedAppender extends LogAppenderBase {
         switch (reply.getResult()) {
             case SUCCESS -> {
                 data.remove(call);
+                notices.answered(reply);
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
                 if (follower.updateMatchIndex(reply.getMatchIndex())) {
                     follower.updateNextIndex(reply.getMatchIndex() + 1);
@@ -353,7 +366,7 @@ final class PipelinedAppender extends LogAppenderBase {
             confirmations.accepted(reply.getTerm(), call);
         }
         getLeaderState().onAppendEntriesReply(this, reply);
-        if (!events.isEmpty() || severalUnderWay || hasAppendEntries()) {
+        if (!events.isEmpty() || severalUnderWay || hasAppendEntries() || isNoticeDue()) {
             notifyLogAppender();
         }
     }
