@@ -52,7 +52,7 @@ kill_nodes() {
 
 start_nodes() {
   began=$(now_ms)
-  holdfast up --dir "$cluster" --port 21400 > "$work/up.log"
+  holdfast up --optimize --dir "$cluster" --port 21400 > "$work/up.log"
   echo "    ready after $(($(now_ms) - began)) ms"
 }
 

@@ -21,7 +21,7 @@ for time in $(seq "${1:-20}"); do
   longest=$(sed -n 's/.*"maxMs" : \([0-9.]*\).*/\1/p' "$work/failover.json" | head -n 1)
   echo "$longest" >> "$times"
   echo "$time: node $leader led; longest $longest ms"
-  holdfast up --dir "$cluster" --port 21400 > "$work/up.log" # starts what is not running
+  holdfast up --optimize --dir "$cluster" --port 21400 > "$work/up.log" # starts what is not running
   sleep 5
 done
 sort -n "$times" | awk '{t[NR] = $1} END {printf "median %s ms, worst %s ms of %d\n", t[int((NR + 1) / 2)], t[NR], NR}'

@@ -26,7 +26,7 @@ up() {
   trap 'exit 1' INT TERM
   mkdir -p "$work"
   rm -rf "$cluster"
-  holdfast up --dir "$cluster" --port 21400 > "$work/up.log"
+  holdfast up --optimize --dir "$cluster" --port 21400 > "$work/up.log"
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log")
 }
 
@@ -47,7 +47,7 @@ down_shared() { down_nodes shared; }
 # up_nodes FOLDER PORT
 up_nodes() {
   rm -rf "${work:?}/$1"
-  holdfast up --dir "$work/$1" --port "$2" > "$work/up.log" 2>&1
+  holdfast up --optimize --dir "$work/$1" --port "$2" > "$work/up.log" 2>&1
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
   servers=127.0.0.1:$2,127.0.0.1:$(($2 + 10)),127.0.0.1:$(($2 + 20))
   kafka_ports=127.0.0.1:$(($2 + 1692)),127.0.0.1:$(($2 + 1702)),127.0.0.1:$(($2 + 1712))
@@ -190,7 +190,7 @@ compare_deliveries() {
 # start_gateway PREFIX USUAL_PORT: starts $nodes nodes. Sets pids, and servers: the addresses of a protocol, each after PREFIX.
 start_gateway() {
   rm -rf "$work/holdfast"
-  holdfast up --dir "$work/holdfast" --port 21400 --nodes "$nodes" > "$work/up.log" 2>&1 || { cat "$work/up.log" >&2; exit 1; }
+  holdfast up --optimize --dir "$work/holdfast" --port 21400 --nodes "$nodes" > "$work/up.log" 2>&1 || { cat "$work/up.log" >&2; exit 1; }
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
   servers=$(for i in $(seq "$nodes"); do echo "${1}127.0.0.1:$(($2 + 13990 + 10 * i))"; done | paste -sd, -)
 }

@@ -82,7 +82,8 @@ trap 'exit 1' INT TERM
 for one in this other; do
   choose $one
   rm -rf "$cluster"
-  HOLDFAST_PARTITIONS_ENGINE=$engine "$command" up --dir "$cluster" --port $port > "$cluster.log" 2>&1 ||
+  optimize=$("$command" up --help | grep -o -e --optimize | head -n 1) # a build without this option always optimizes
+  HOLDFAST_PARTITIONS_ENGINE=$engine "$command" up ${optimize:+"$optimize"} --dir "$cluster" --port $port > "$cluster.log" 2>&1 ||
     { cat "$cluster.log" >&2; exit 1; }
 done
 round=0

@@ -48,6 +48,12 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--secure", description = "Encrypt connections and check users. Only for a new cluster.")
     boolean secure;
 
+    @Option(
+            names = "--optimize",
+            description = "Start the nodes with Java's optimizing compiler, as holdfast server does. They are slower in"
+                    + " their first minutes, and then reach higher rates. A secured cluster always uses it.")
+    boolean optimize;
+
     @Override
     public Integer call() throws IOException {
         LocalCluster cluster = LocalCluster.find(folder);
@@ -73,6 +79,9 @@ final class UpCommand implements Callable<Integer> {
         }
         while (cluster.nodes().size() < nodes) {
             cluster.add(port);
+        }
+        if (!optimize) {
+            cluster.preferQuickWarmUp();
         }
         cluster.start(Duration.ofMinutes(5)); // a node that ends is noticed at once
         for (LocalNode node : cluster.nodes()) {

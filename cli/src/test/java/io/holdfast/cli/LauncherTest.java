@@ -60,6 +60,15 @@ class LauncherTest {
         assertThat(Files.readSymbolicLink(seen.resolve(stream))).hasToString("/dev/null");
     }
 
+    @ParameterizedTest
+    @CsvSource({"dev, false", "quickstart, false", "dev --set security.certificates=c, true", "server, true"})
+    void shouldOptimizeServersAndNodesThatEncrypt(String command, boolean optimizes) throws Exception {
+        Path seen = launch(command, Map.of("MIB", "2048"));
+
+        assertThat(Files.readAllLines(seen.resolve("arguments")).contains("-XX:TieredStopAtLevel=1"))
+                .isEqualTo(!optimizes);
+    }
+
     @Test
     void shouldLeaveAloneWhatIsOpen() throws Exception {
         Path seen = run("", Map.of());

@@ -27,6 +27,12 @@ final class JvmOptions {
             "-XX:CompileCommand=quiet",
             "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02");
 
+    /**
+     * Turns the optimizing compiler off. Code that waits for that compiler counts each branch and call, which makes a new node several times
+     * slower for minutes. The price is a lower top rate, and slow encryption.
+     */
+    static final String QUICK_COMPILER_ONLY = "-XX:TieredStopAtLevel=1";
+
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     private JvmOptions() {}

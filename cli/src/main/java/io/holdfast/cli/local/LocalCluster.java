@@ -233,6 +233,13 @@ public final class LocalCluster {
         nodes.forEach(node -> node.setMoreJvmOptions(options));
     }
 
+    /** Trades the top rate of the nodes for low latency from their first seconds on. Has no effect on a secured cluster. */
+    public void preferQuickWarmUp() {
+        if (security.certificates() == null) {
+            setMoreJvmOptions(List.of(JvmOptions.QUICK_COMPILER_ONLY));
+        }
+    }
+
     /** Sets the class path of the nodes from their next start on. By default, they use that of this process. */
     public void setClassPath(String path) {
         classPath = path;

@@ -92,6 +92,7 @@ public final class QuickstartCommand implements Callable<Integer> {
         Path home = folder == null ? Files.createTempDirectory("holdfast-quickstart-") : folder;
         LocalCluster.checkIsOurs(home, LocalCluster.PORTS_FILE);
         LocalCluster cluster = LocalCluster.createOnFreePorts(home, 3, List.of());
+        cluster.preferQuickWarmUp();
         Thread cleanUp = new Thread(cluster::kill);
         Runtime.getRuntime().addShutdownHook(cleanUp);
         boolean good = false;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class JvmOptionsTest {
     private static final Path LAUNCHER = Path.of("..", "holdfast");
     private static final Pattern TUNING = Pattern.compile("-XX:[^\\s\";]+");
-    /** The launcher starts short commands with these, and never a node. */
+    /** The launcher starts short commands with these, and never a server. */
     private static final List<String> OF_SHORT_COMMANDS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     /** The launcher asks Java for the memory of the machine with these. */
