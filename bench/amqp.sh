@@ -1,26 +1,31 @@
 #!/bin/sh
 # Compares declared queues with RabbitMQ's quorum queues, by RabbitMQ's PerfTest. Runs the same loads on three nodes of each system in
-# turn, on this machine, and writes a table to bench/target/amqp.md. Needs rabbitmq-server on the PATH. Takes about 15 minutes.
+# turn, on this machine, and writes a table to bench/target/amqp.md. Needs rabbitmq-server on the PATH. Takes about 30 minutes.
 #
 #   bench/amqp.sh
 #   SYSTEMS="shared rabbitmq" QUEUES=16 bench/amqp.sh
+#   QUEUES="16 1:steady" ROUNDS=1 bench/amqp.sh
 #
 # SYSTEMS: holdfast and shared are Holdfast on Ratis and on the shared engine. All systems flush on a majority before they confirm.
 #
 # Each of the QUEUES (1 16 200) has a producer and a consumer. Messages have 1,000 bytes, and each is confirmed and acknowledged. At full
 # speed, the producers together wait for at most 4,000 confirms. The steady load has 1,000 messages per second over all queues. Its latency
-# is the time from the publish until the consumer has the message.
+# is the time from the publish until the consumer has the message. 16:full or 16:steady runs only that load.
 #
-# WARM_SECONDS (60) is the load on each system before the first measurement. Each load then runs for 10 s, and is measured for
-# SECONDS_EACH (10). A value is the median of these seconds. Other variables: OUT, BENCH_WORK (folder for all data).
+# WARM_SECONDS (60) is the load on each system before the first measurement. In each of ROUNDS (3), a load gets new queues and
+# a new client, runs for CLIENT_WARM_SECONDS (10; at least 4), and is measured for SECONDS_EACH (10). A round gives the median of its seconds.
+# The table has the median of the rounds, and their range. Other variables: OUT, BENCH_WORK (folder for all data).
 . "$(dirname "$0")/lib.sh"
 . "$here/rabbitmq.sh"
 systems=${SYSTEMS:-holdfast shared rabbitmq}
 counts=${QUEUES:-1 16 200}
 seconds=${SECONDS_EACH:-10}
+rounds=${ROUNDS:-3}
+client_warm=${CLIENT_WARM_SECONDS:-10}
 warm=${WARM_SECONDS:-60}
 out=${OUT:-$here/target/amqp.md}
 tool=$work/perf-test
+results=$work/amqp-results
 system=none
 
 fetch_perf_test() {
@@ -31,14 +36,14 @@ fetch_perf_test() {
 }
 
 # perf_test QUEUES SECONDS OPTION...: leaves a line for each second in $tool/seconds.csv.
-# Each load has new queues, which expire before the next one, so that it finds no backlog.
+# Each load has new queues, which expire before the next one is measured, so that it finds no backlog.
 perf_test() {
   queues=$1 length=$2
   shift 2
   say "$system, $queues queues $*"
   rm -f "$tool/seconds.csv"
   sleep "$rest"
-  rest=$((5 + queues / 10))
+  rest=$((queues / 10))
   timeout $((length + 240)) "$java" -Xmx1g -cp "$tool/lib/*" com.rabbitmq.perf.PerfTest --uris "$uris" --quorum-queue \
     --queue-args x-expires=$((4000 + 100 * queues)) --queue-pattern "bench-$(date +%s)-%d" \
     --queue-pattern-from 1 --queue-pattern-to "$queues" --producers "$queues" --consumers "$queues" \
@@ -46,17 +51,37 @@ perf_test() {
     --disable-connection-recovery "$@" > "$work/perf-test-$system-$queues.log" 2>&1
 }
 
-# median COLUMN DIVISOR: over the last seconds of the load.
+# median DIVISOR: of the numbers on standard input, followed by their range if they differ.
 median() {
-  tail -n "$seconds" "$tool/seconds.csv" | cut -d, -f"$1" | sort -g |
-    awk -v by="$2" '{ v[NR] = $1 } END { printf by == 1 ? "%.0f" : "%.1f", (v[int((NR + 1) / 2)] + v[int(NR / 2) + 1]) / 2 / by }'
+  sort -g | awk -v by="$1" '{ v[NR] = $1 / by } END {
+    f = by == 1 ? "%.0f" : "%.1f"
+    if (NR) printf f, (v[int((NR + 1) / 2)] + v[int(NR / 2) + 1]) / 2
+    if (v[1] != v[NR]) printf " [" f " to " f "]", v[1], v[NR]
+    print ""
+  }'
 }
 
+# measure QUEUES LOAD OPTION...: one round. Adds a line to a file for each of PerfTest's columns: confirmed, received, p50 and p99.
 measure() {
-  perf_test "$1" $((10 + seconds)) || return 1
-  full="$(median 5 1) | $(median 7 1)"
-  perf_test "$1" $((10 + seconds)) --rate "$(awk "BEGIN { print 1000 / $1 }")" --producer-random-start-delay 1 || return 1
-  echo "| $1 | $system | $full | $(median 7 1) | $(median 9 1000) | $(median 12 1000) |"
+  number=$1 values=$results/$system-$1-$2
+  shift 2
+  if perf_test "$number" $((client_warm + seconds)) "$@"; then
+    for column in 5 7 9 12; do
+      tail -n "$seconds" "$tool/seconds.csv" | cut -d, -f$column | median 1 >> "$values.$column"
+    done
+  else
+    cp "$work/perf-test-$system-$number.log" "$values.log"
+  fi
+}
+
+# cell QUEUES LOAD COLUMN DIVISOR
+cell() {
+  values=$results/$system-$1-$2
+  if [ -f "$values.log" ]; then
+    echo "failed: see $values.log"
+  elif [ -f "$values.$3" ]; then
+    median "$4" < "$values.$3"
+  fi
 }
 
 for next in $systems; do
@@ -66,7 +91,8 @@ for next in $systems; do
     *) echo "there is no system $next: choose from holdfast, shared and rabbitmq" >&2; exit 2 ;;
   esac
 done
-mkdir -p "$work" "$(dirname "$out")"
+rm -rf "$results"
+mkdir -p "$results" "$(dirname "$out")"
 fetch_perf_test
 trap '[ "$system" = none ] || "down_$system"' EXIT
 trap 'exit 1' INT TERM
@@ -77,16 +103,24 @@ for system in $systems; do
   [ "$system" = rabbitmq ] || servers=$amqp_ports
   uris=$(echo "$servers" | sed 's#127#amqp://127#g')
   perf_test 16 "$warm"
+  for _ in $(seq "$rounds"); do
+    for count in $counts; do
+      n=${count%:*}
+      [ "$count" = "$n:steady" ] || measure "$n" full
+      [ "$count" = "$n:full" ] || measure "$n" steady --rate "$(awk "BEGIN { print 1000 / $n }")" --producer-random-start-delay 1
+    done
+  done
   for count in $counts; do
-    measure "$count" >> "$tool/rows" ||
-      echo "| $count | $system | failed: see perf-test-$system-$count.log | | | | |" >> "$tool/rows"
+    n=${count%:*}
+    echo "| $n | $system | $(cell "$n" full 5 1) | $(cell "$n" full 7 1) |" \
+      "$(cell "$n" steady 7 1) | $(cell "$n" steady 9 1000) | $(cell "$n" steady 12 1000) |" >> "$tool/rows"
   done
   "down_$system"
 done
 system=none
 {
   printf '# Declared queues beside quorum queues\n\n    %s\n\n' \
-    "SYSTEMS=\"$systems\" QUEUES=\"$counts\" SECONDS_EACH=$seconds WARM_SECONDS=$warm bench/amqp.sh"
+    "SYSTEMS=\"$systems\" QUEUES=\"$counts\" ROUNDS=$rounds SECONDS_EACH=$seconds CLIENT_WARM_SECONDS=$client_warm WARM_SECONDS=$warm bench/amqp.sh"
   echo '| queues | system | full speed: confirmed/s | received/s | steady: received/s | p50, ms | p99, ms |'
   echo '|---|---|---|---|---|---|---|'
   sort -s -n -k2,2 "$tool/rows"

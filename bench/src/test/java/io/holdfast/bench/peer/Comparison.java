@@ -55,11 +55,6 @@ final class Comparison {
             return (isKafkaClient() || !cluster().equals("kafka")) && !(isFlushing() && workload == Workload.READ);
         }
 
-        /** Kafka is warm from its loads without flushes. Ratis would need minutes to recover from a long load on many partitions. */
-        boolean warms() {
-            return !isFlushing() && !(system.equals("ratis") && workload.partitions() > 16);
-        }
-
         String name() {
             return workload.id() + "_" + client + "-" + system;
         }
@@ -84,9 +79,6 @@ final class Comparison {
         for (int round = 0; round <= Integer.parseInt(given.get("rounds")); round++) {
             Duration time = Duration.ofSeconds(Long.parseLong(given.get(round == 0 ? "warm" : "seconds")));
             for (Cell cell : List.copyOf(cells)) {
-                if (round == 0 && !cell.warms()) {
-                    continue;
-                }
                 LoadResult result = measure(cell, time);
                 System.out.println(round + " " + cell.name() + ": " + String.join("; ", result.summary()));
                 if (round > 0) {
@@ -103,9 +95,13 @@ final class Comparison {
     private List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
         for (String workload : given.get("workloads").split(" ", -1)) {
+            String[] nameAndPeer = workload.split(":", 2);
             for (String client : given.get("clients").split(" ", -1)) {
                 for (String system : given.get("systems").split(" ", -1)) {
-                    cells.add(new Cell(Workload.of(workload), client, system));
+                    Cell cell = new Cell(Workload.of(nameAndPeer[0]), client, system);
+                    if (nameAndPeer.length == 1 || !cell.cluster().equals("kafka") || system.equals(nameAndPeer[1])) {
+                        cells.add(cell);
+                    }
                 }
             }
         }

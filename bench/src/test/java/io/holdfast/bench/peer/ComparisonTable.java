@@ -60,8 +60,8 @@ final class ComparisonTable {
             }
         }
         heading("A new cluster and a new client of Kafka write to 16 partitions");
-        row("first", "first minute, MB/s", runs -> figure(runs, RATE) + cost(runs));
-        row("first", "seconds 30 to 40, MB/s", runs -> number(afterHalfAMinute(runs.get(0))));
+        row("first", "first load, MB/s", runs -> figure(runs, RATE) + cost(runs));
+        row("first", "seconds 30 to 40, MB/s", runs -> afterHalfAMinute(runs.get(0)));
         return text.toString();
     }
 
@@ -106,12 +106,12 @@ final class ComparisonTable {
         return failed == 0 ? "" : ", " + failed + " records failed";
     }
 
-    private static double afterHalfAMinute(JsonNode run) {
+    private static String afterHalfAMinute(JsonNode run) {
         List<JsonNode> seconds = StreamSupport.stream(run.get("intervals").spliterator(), false)
                 .filter(second -> second.get("atSeconds").asDouble() > 30
                         && second.get("atSeconds").asDouble() <= 40)
                 .toList();
-        return values(seconds, RATE).average().orElse(0);
+        return seconds.isEmpty() ? "" : number(values(seconds, RATE).average().orElseThrow());
     }
 
     private static DoubleStream values(List<JsonNode> nodes, String pointer) {
