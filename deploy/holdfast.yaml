@@ -8,6 +8,8 @@ node:
   id: 1
   # Directory with all data of the node. Only one process can use it. If the data is lost, start the node with an empty
   # directory: the node joins the cluster again and copies its replicas from other nodes.
+  # The node loads native libraries from here. If the directory is mounted noexec, it tries the temporary folder, /var/tmp,
+  # /dev/shm and the home folder.
   data-dir: data
   # Name or address that clients and other nodes use to connect to this node.
   host: 127.0.0.1
@@ -72,18 +74,22 @@ cluster:
   copy-rate: 64MiB
 
 raft:
-  # A follower starts an election if it does not hear from its leader for a random time between these two. So they determine
-  # how long a partition stops if its leader is paused or cut off. If the leader's process dies, followers notice it at once.
+  # A follower starts an election if it does not hear from its leader for a random time between this and election-timeout-max. A
+  # partition stops for that long if its leader is paused or cut off. If the leader's process dies, followers notice it at once.
   election-timeout-min: 1500ms
+  # The longest time that a follower waits for its leader before it starts an election.
   election-timeout-max: 2500ms
-  # A partition writes a checkpoint after this many Raft entries, and after this time if anything has changed. After a
-  # restart, the node applies all entries since the last checkpoint again.
+  # A partition writes a checkpoint after this many Raft entries. After a restart, the node applies all entries since the last
+  # checkpoint again.
   checkpoint-entries: 20000
+  # A partition also writes a checkpoint after this time, if anything has changed.
   checkpoint-interval: 60s
   # Size of the Raft log's files. They contain the headers of entries, and the batches of an entry if these have at most
   # 32 KiB together. The log is deleted by whole files.
   log-segment-size: 1MiB
   # Number of entries before the last checkpoint that stay in the Raft log. A replica that is further behind copies a checkpoint.
+  # These entries keep copies of small batches even after their records are deleted: on a quiet partition, until the topic is
+  # deleted.
   log-entries-kept: 10000
 
 partitions:
@@ -94,13 +100,18 @@ partitions:
   engine: ratis
   # For the shared engine: number of threads that replicate partitions, at most 16. Each has its own journal. 0: one for every four
   # processors, at least 1 and at most 4. Nodes may have different values. A change affects only new replicas.
+  # Several loops need feature level 2, and each keeps up to 64 MiB of entries in the heap. After you lower the number, the other
+  # loops keep their replicas.
   loops: 0
   # For the shared engine: size of the entries that each journal keeps. A replica that is further behind copies a checkpoint. A restart
   # reads the whole journal. Under load, each journal can take twice this space. With the shared engine, raft.checkpoint-entries and
   # raft.log-* apply only to the metadata group.
+  # Make the size larger than the records that arrive while a node restarts. If entries without a checkpoint reach four times this
+  # size, or 1 GiB if that is more, leaders refuse writes (OVERLOADED).
   journal-size: 512MiB
   # For the shared engine: after this time, no file of the journal has a record any more. So a deleted record stays there at most this
   # long. A replica that was away for more than half of this time may have to copy a checkpoint. At least 5m.
+  # A stopped replica keeps its last records until it is replaced or its topic is deleted.
   journal-retention: 24h
   # A partition hibernates if nothing was written or requested for this time: all nodes close its replicas, which then use no
   # threads and no processor time. The next write activates it within some tens of milliseconds. A partition that is written to
@@ -134,27 +145,34 @@ storage:
   compaction-rate: 32MiB
 
 limits:
-  # Size of the largest record (key, value and headers) and of the largest batch, as it is sent. Holdfast's clients get
-  # both limits from the node, and refuse larger records themselves. Each active partition has a buffer of batch-size on
-  # each of its nodes. While record-size is 1MiB, a message of AMQP or STOMP can have a body of 16 MiB. Any other value
-  # holds for those messages too.
+  # Size of the largest record, with its key and headers. It must be less than batch-size. Holdfast's clients get the limit from
+  # the node, and refuse larger records themselves. From feature level 2 on, a record whose compressed batch is within this limit
+  # can have seven eighths of read-size. While record-size is 1MiB, a message of AMQP or STOMP can have a body of 16 MiB. Any
+  # other value holds for those messages too.
   record-size: 1MiB
+  # Size of the largest batch as it is sent, at most 32MiB. The body of an HTTP request can have twice this size.
   batch-size: 2MiB
   # Size of the largest response to a read. A single larger record is still returned. gRPC clients accept 4 MiB by default.
   read-size: 4MiB
-  # Bytes of batches that are not acknowledged yet, per partition and for the whole node. If there are more, the node refuses
-  # a write (OVERLOADED) and says when to retry. The limit of the node also applies, counted separately, to all requests that
-  # clients send: from their last byte until their answer. A single user can have half of that.
+  # Bytes of batches that a partition has not acknowledged yet. If there are more, the node refuses a write (OVERLOADED) and says
+  # when to retry.
   partition-in-flight: 16MiB
+  # Sizes several separate limits, so it is not the total that a node holds. Each of these can have this size: unacknowledged
+  # batches; unanswered requests of up to 4 MiB; larger requests; messages of subjects and exchanges that are not stored yet; one
+  # commit of AMQP or STOMP; large Publish calls that wait for their turn; large REST messages that wait for theirs. Dead letters
+  # on their way, and messages that wait to be retained, can each have half. One user can have half of each limit for requests.
+  # The node's memory budget can lower these limits.
   node-in-flight: 64MiB
   # Bytes of scheduled records per partition. If there are more, the node refuses further ones (TOPIC_FULL).
   scheduled-size: 4GiB
   # All retained messages of the cluster, on disk. The setting of the node that leads them counts.
   retained-size: 1GiB
   # Number of connections to each port, except the Raft port. The node refuses further ones, and those that its heap cannot hold.
+  # One user can have fifteen sixteenths of them. A connection takes 6 to 10 KiB of heap, and 6 KiB more with TLS.
   connections: 8000
   # Number of subscriptions to subjects per connection of a gateway, or per call. The node refuses further ones.
   subscriptions: 100000
+  # Number of partitions that a topic can have.
   partitions-per-topic: 10000
 
 groups:
@@ -176,10 +194,9 @@ transactions:
   idle-expiry: 168h
 
 sessions:
-  # Heap for the sessions of MQTT's clients in the cluster; each of their 8 shards gets an eighth. A session with one subscription
-  # takes about 500 bytes. A full shard refuses new sessions and subscriptions. One user gets at most three quarters.
-  # Use the same value on all nodes.
-  # Sessions get less if the state of a node has no room for so much: see "Memory" in docs/operate/operating.md.
+  # Heap for the MQTT sessions of the cluster. Use the same value on all nodes. A session with one subscription takes about 500
+  # bytes. With 96MiB, each of the 8 shards refuses new sessions and subscriptions at 12 MiB, and existing sessions can grow to 15
+  # MiB. For one user, these sizes are 9 MiB and 11.25 MiB. Sessions get less if the memory share "state" is full.
   memory: 96MiB
   # Messages that a partition of the topic holdfast-mqtt keeps beyond its retention, because sessions wait for them. At this size it
   # refuses new messages. A filter that has a quarter of it makes the partition refuse the messages of that filter.
@@ -188,15 +205,21 @@ sessions:
 live:
   # Number of subscriptions to subjects on this node. Each takes about 300 bytes of heap, besides its connection.
   # One of MQTT takes about 1 KiB.
+  # An MQTT filter that ends with /# counts twice. With 512 MiB of heap, one user can have about 160,000 short subscriptions of
+  # NATS, or 85,000 of MQTT.
   subscriptions: 200000
-  # Live messages that wait for one connection or stream, and for all of them together. A subscriber that is further behind
-  # loses messages. When the second limit is near, the subscribers that are furthest behind lose messages first.
+  # Live messages that wait for one connection or stream. A subscriber that is further behind loses messages.
   subscriber-pending: 64MiB
+  # Live messages that wait for all subscribers of the node. Near this limit, the subscribers that are furthest behind lose
+  # messages first.
   node-pending: 128MiB
 
 temporary:
-  # Heap for the messages of one temporary queue, and of all that were declared on this node. A full queue refuses new messages.
+  # Heap for the messages of one temporary queue; each counts about 400 bytes more than its size. From half of it, the node slows
+  # publishers down while consumers make progress. A full queue refuses new messages.
   queue-memory: 64MiB
+  # Heap for the messages of all temporary queues that were declared on this node. The last eighth is reserved for small queues,
+  # and for users who hold little.
   node-memory: 128MiB
 
 push:
@@ -205,13 +228,15 @@ push:
   allowed-hosts: ""
 
 producers:
-  # A partition forgets an idempotent producer that has sent no batch for this time. The second time is for producers with
-  # a name.
+  # A partition forgets an idempotent producer without a name that has sent no batch for this time.
   idle-expiry: 24h
+  # A partition forgets a named producer that has sent no batch for this time.
   named-idle-expiry: 720h
   # Number of producers that a partition remembers. If there are more, it forgets the one that has been idle for longest.
   per-partition: 10000
 
+# Write "security: insecure" in place of this section to listen beyond the loopback address without certificates. Every client
+# that reaches the node can then read and change everything.
 security:
   # Folder with ca.crt, node.crt and node.key of this node, or with a subfolder that has them and is named as node.host.
   # holdfast certificate create makes them. With certificates, the node encrypts connections and checks users and permissions.
@@ -222,14 +247,18 @@ security:
   plaintext: refuse
   # JSON Web Tokens of an identity provider, which clients send as "authorization: Bearer TOKEN".
   tokens:
-    # File or https:// address with the public keys of the provider (a JWK set). Empty: the node accepts no tokens.
+    # File or https:// address with the public keys of the identity provider (a JWK set, RSA or ECDSA). Empty: the node accepts no
+    # tokens. The node reads the keys every minute, and when a token has an unknown key. If a token has a type, it must be JWT,
+    # at+jwt or JOSE.
     keys: ""
-    # Issuer and audience that a token must have. The issuer has no default.
+    # Issuer that a token must have. It is required if keys is set.
     issuer: ""
+    # Audience that a token must have.
     audience: holdfast
-    # Claim with the name of the user. The user must exist.
+    # Claim with the name of the user. The user must exist. With email, the node refuses a token whose email_verified is false.
     user-claim: sub
-    # Is put before that name, such as "sso.". Without a prefix, the token of a subject named admin is the user admin.
+    # Text that the node puts before the name from a token, such as "sso.". Without a prefix, the token of a subject named admin
+    # is the user admin.
     user-prefix: ""
 
 shutdown:

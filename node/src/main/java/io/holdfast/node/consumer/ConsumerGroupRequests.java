@@ -22,6 +22,9 @@ final class ConsumerGroupRequests {
     private static final int PARTITIONS_MAX = 100_000;
     private static final long SESSION_MS_DEFAULT = 10_000;
     private static final long REBALANCE_MS_DEFAULT = 60_000;
+    private static final long TIMEOUT_MS_MIN = 1_000;
+    private static final long SESSION_MS_MAX = 600_000;
+    private static final long REBALANCE_MS_MAX = 3_600_000;
     private static final long WAIT_MS_MAX = 5_000;
 
     private ConsumerGroupRequests() {}
@@ -79,11 +82,12 @@ final class ConsumerGroupRequests {
         }
         full.setSessionTimeout(Durations.fromMillis(
                 config.hasSessionTimeout()
-                        ? Bounds.millis("session_timeout", config.getSessionTimeout(), 1_000, 600_000)
+                        ? Bounds.millis("session_timeout", config.getSessionTimeout(), TIMEOUT_MS_MIN, SESSION_MS_MAX)
                         : SESSION_MS_DEFAULT));
         full.setRebalanceTimeout(Durations.fromMillis(
                 config.hasRebalanceTimeout()
-                        ? Bounds.millis("rebalance_timeout", config.getRebalanceTimeout(), 1_000, 3_600_000)
+                        ? Bounds.millis(
+                                "rebalance_timeout", config.getRebalanceTimeout(), TIMEOUT_MS_MIN, REBALANCE_MS_MAX)
                         : REBALANCE_MS_DEFAULT));
         return full.build();
     }

@@ -233,12 +233,12 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         return MetricSnapshots.of(
                 gauge(
                         "holdfast_group_lag_records",
-                        "Records that a group has not finished, in partitions that this node leads.",
+                        "Records that a group has not finished, in partitions that this node leads. With a filter, it can be an upper bound.",
                         groups,
                         GroupBacklog::getRecords),
                 gauge(
                         "holdfast_group_oldest_age_seconds",
-                        "Time since the oldest of them was appended; 0 if there is none.",
+                        "Age of the oldest record that a group has not finished; 0 if there is none.",
                         groups,
                         one -> Durations.toMillis(one.getOldestAge()) / 1000.0),
                 gauge(

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /** What gRPC clients and proxies make of our failures. */
 class ErrorsTest {
     private static final Pattern EXPLAINED =
-            Pattern.compile("^\\| (?<reason>[A-Z_]+)(?: \\*)? \\| (?<code>[A-Z_]+) \\| .+ \\| .+ \\|$");
+            Pattern.compile("^\\| (?<reason>[A-Z_]+) \\| (?<code>[A-Z_]+) \\| .+ \\|$");
 
     private static Refusal refusal(ErrorReason reason, WriteOutcome outcome) {
         return new Refusal(reason, outcome, "why", Duration.ofMillis(70), Map.of("leader_node", "3"));

@@ -48,7 +48,7 @@ final class HealthPages implements Pages {
         this.isSecured = isSecured;
         this.executor = executor;
         this.figures = Suppliers.memoize(() -> {
-            DropwizardExports.builder().dropwizardRegistry(metrics).register(figures);
+            figures.register(new DescribedMetrics(new DropwizardExports(metrics)));
             JvmMetrics.builder().register(figures);
             return figures;
         });
