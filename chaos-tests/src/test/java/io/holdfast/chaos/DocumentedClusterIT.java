@@ -68,10 +68,10 @@ class DocumentedClusterIT {
 
     private void changeNodes(HoldfastClient client) throws Exception {
         client.topics().create("orders", 2, 1);
-        run(commands("operate/operating.md", "Change the number of replicas"));
-        run(commands("operate/operating.md", "Add a node"));
-        run(commands("operate/operating.md", "Drain a node"));
-        List<String> removals = commands("operate/operating.md", "Remove or replace a node");
+        run(commands("operate/cluster.md", "Change the number of replicas"));
+        run(commands("operate/cluster.md", "Add a node"));
+        run(commands("operate/cluster.md", "Drain a node"));
+        List<String> removals = commands("operate/cluster.md", "Remove or replace a node");
         run(removals.stream().filter(line -> !line.contains("replace")).toList());
         // Node 2 returns as a new node, and replaces node 4.
         LocalNode removed = LocalCluster.find(folder.resolve(CLUSTER)).node(2);

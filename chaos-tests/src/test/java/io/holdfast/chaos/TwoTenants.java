@@ -34,7 +34,7 @@ abstract class TwoTenants extends HealthyCluster {
                         RunningCluster.NATS));
         for (String tenant : List.of(SHOP, BANK)) {
             for (String command :
-                    DocumentedSection.of("operate/security.md", "Tenants").commands()) {
+                    DocumentedSection.of("operate/permissions.md", "Tenants").commands()) {
                 administer(command.replace(SHOP, tenant));
             }
             client.security().createUser(tenant, PASSWORD, List.of(tenant));

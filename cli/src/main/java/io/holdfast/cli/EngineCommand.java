@@ -25,6 +25,15 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit code 1 if the move has an obstacle, or another command turns it round. Without ENGINE: if a move is"
                     + " stuck."
+        },
+        footer = {
+            "",
+            "A move needs feature level 2. With --force, partitions with a replica that is down or damaged"
+                    + " keep working on the old engine, and move later. So do partitions for which Ratis has no room."
+                    + " The shared engine needs free disk space of twice partitions.journal-size for each loop.",
+            "",
+            "A node has outgrown Ratis if, for four of the last five minutes, at least 16 partitions took"
+                    + " records and two waited for their turn, or three quarters of partitions.open-max were active."
         })
 final class EngineCommand implements Callable<Integer> {
     private static final long POLL_MS = 500;

@@ -27,6 +27,7 @@ class DocumentedTasksTest {
             "|",
             "node (cordon|drain|uncordon|remove|replace)|--replicas|holdfast (up|down)\\b", // DocumentedClusterIT
             "certificate create|--certificates|context add", // DocumentedClusterIT
+            "--password-prompt", // needs a terminal
             "s3://", // BucketIT
             "holdfast doctor")); // DoctorIT; its result depends on the machine
 
@@ -59,12 +60,20 @@ class DocumentedTasksTest {
 
     @Test
     void shouldRunTheCommandsForOperators() throws Exception {
-        assertThat(run("operate/operating.md", "queue create orders billing")).isGreaterThan(25);
+        List<String> pages = List.of(
+                "operate/deploy.md",
+                "operate/cluster.md",
+                "operate/monitor.md",
+                "operate/backup.md",
+                "operate/upgrade.md",
+                "operate/repair.md");
+        assertThat(run(pages, "queue create orders billing")).isGreaterThan(25);
     }
 
     @Test
     void shouldRunTheCommandsForUsersAndPermissions() throws Exception {
-        assertThat(run("operate/security.md", "topic create invoices")).isGreaterThan(8);
+        assertThat(run(List.of("operate/security.md", "operate/permissions.md"), "topic create invoices"))
+                .isGreaterThan(8);
     }
 
     @Test
@@ -80,7 +89,7 @@ class DocumentedTasksTest {
 
     @Test
     void shouldApplyTheFileWithTopicsAndGroups() throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "operate/operating.md"));
+        String page = Files.readString(Path.of("..", "docs", "operate/cluster.md"));
         int from = page.indexOf("    topics:\n");
         Files.writeString(
                 folder.resolve("cluster.yaml"),
@@ -94,9 +103,16 @@ class DocumentedTasksTest {
         }
     }
 
-    /** @return the number of commands that have run */
     private int run(String page, String preparation) throws Exception {
-        List<String> commands = commands(page);
+        return run(List.of(page), preparation);
+    }
+
+    /** @return the number of commands that have run */
+    private int run(List<String> pages, String preparation) throws Exception {
+        List<String> commands = new ArrayList<>();
+        for (String page : pages) {
+            commands.addAll(commands(page));
+        }
         try (EmbeddedNode node = EmbeddedNode.start()) {
             for (String command : List.of(
                     "holdfast topic create orders",

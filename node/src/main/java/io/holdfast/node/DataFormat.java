@@ -55,7 +55,7 @@ final class DataFormat {
         if (Files.exists(data.resolve("state"))) {
             throw new ConfigException(
                     "the files in " + data + " were written by another version, and this one cannot read them:"
-                            + " install that version again, or move the data with 'holdfast backup' (docs/operate/operating.md)");
+                            + " install that version again, or move the data with 'holdfast backup' (docs/operate/upgrade.md)");
         }
         Files.createFile(data.resolve(AT_LEVEL_1));
         DurableDirectory.force(data);

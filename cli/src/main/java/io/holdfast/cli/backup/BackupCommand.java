@@ -27,6 +27,17 @@ import picocli.CommandLine.Option;
         description = {
             "Copies the records, groups, exchanges, sessions and settings of a cluster to a folder or an S3 bucket, and restores them.",
             "Each backup copies only the records that earlier backups in the folder do not have."
+        },
+        footer = {
+            "",
+            "For a bucket, credentials and region come from the variables, profiles and roles of AWS, except"
+                    + " profiles for single sign-on. They must permit to list, get and put objects, and to delete the"
+                    + " object 'lock'. Temporary files take up to 1 GB; -Djava.io.tmpdir=DIR in HOLDFAST_JAVA_OPTS"
+                    + " chooses their folder. SSE-C is not supported.",
+            "",
+            "Only one backup runs in a bucket at a time. After an aborted backup, the next can start in 5"
+                    + " minutes. If the store has no conditional writes, make sure yourself that two backups do not"
+                    + " start together."
         })
 public final class BackupCommand extends CommandGroup {
     private static final long FILE_BYTES_MAX = 256L << 20;
@@ -174,6 +185,17 @@ public final class BackupCommand extends CommandGroup {
                         + " snapshots, scheduled records, exchanges with their queues, and the sessions and retained messages of"
                         + " MQTT. The cluster must not have topics with the same names. A queue"
                         + " group gets records again that it had settled out of order."
+            },
+            footer = {
+                "",
+                "The restore does not start if another topic lists a subject of a restored topic. A group whose"
+                        + " dead_letter_topic is missing afterwards loses that setting. Sessions and retained messages that"
+                        + " the cluster already has stay as they are. The expiry of restored sessions and queues begins"
+                        + " again.",
+                "",
+                "Topics named holdfast-deleted-ID hold the dead letters of deleted queues. The restore sends"
+                        + " these letters, and deletes the topics. Below feature level 3, records that were written one by"
+                        + " one are restored slowly."
             })
     int restore(
             @Mixin ConnectOptions connect,

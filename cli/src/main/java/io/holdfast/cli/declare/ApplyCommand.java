@@ -31,6 +31,16 @@ import picocli.CommandLine.Option;
             "The file can also have the definitions that RabbitMQ exports. Policies then become arguments of the"
                     + " queues and exchanges that they match. A line names each thing that is left out, and what to do"
                     + " instead."
+        },
+        footer = {
+            "",
+            "A topic cannot lose partitions, and an existing consumer group, exchange or declared queue"
+                    + " cannot change. The start of a group counts only when it is created. While subjects move between"
+                    + " two topics, neither stores their messages.",
+            "",
+            "An exchange also takes durable, auto-delete, internal, delayed and arguments. A queue also"
+                    + " takes durable, auto-delete and preset-arguments. A binding can name an exchange in place of a"
+                    + " queue. An export omits later changes to the topic and group of a declared queue."
         })
 public final class ApplyCommand implements Callable<Integer> {
     private static final String STDIN = "-";

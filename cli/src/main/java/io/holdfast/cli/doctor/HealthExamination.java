@@ -136,7 +136,7 @@ final class HealthExamination {
     private String recovery(List<Replication> groups) {
         Set<Integer> lost = nodes(groups, State.DOWN, State.EMPTY);
         if (lost.isEmpty()) {
-            return "repair the damaged replicas, or restore a backup: see \"Data is damaged\" in docs/operate/operating.md";
+            return "repair the damaged replicas, or restore a backup: see \"Data is damaged\" in docs/operate/repair.md";
         }
         Set<Integer> down = nodes(groups, State.DOWN);
         String first = groups.get(0).condition() == Condition.MAJORITY_LOST || down.isEmpty()

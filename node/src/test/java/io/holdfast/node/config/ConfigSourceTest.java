@@ -46,7 +46,8 @@ class ConfigSourceTest {
     @Test
     void shouldAcceptTheFilesThatTheGuideForOperatorsShows() throws Exception {
         List<String> files = Pattern.compile("(?m)^ +node:\\n(?: +\\S.*\\n)+")
-                .matcher(Files.readString(Path.of("../docs/operate/operating.md")))
+                .matcher(Files.readString(Path.of("../docs/operate/deploy.md"))
+                        + Files.readString(Path.of("../docs/operate/cluster.md")))
                 .results()
                 .map(found -> found.group().stripTrailing().stripIndent())
                 .toList();
