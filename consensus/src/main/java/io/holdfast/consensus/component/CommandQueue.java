@@ -33,6 +33,8 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
      * differ much in size.
      */
     public static final int COMMAND_BYTES_FULL = 32 << 10;
+    /** See {@link #defer}. */
+    public static final Duration DEFERRAL_MAX = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandQueue.class);
     private static final int REQUESTS_PER_COMMAND_MAX = 1000;
@@ -53,9 +55,13 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
     private long heldSinceNanos;
 
     private boolean timerSet;
+    /** How many of the waiting requests need no entry of their own yet. */
+    private int deferred;
+
+    private volatile boolean isInFlight;
 
     private enum Phase {
-        /** No request waits, or only patient ones do. */
+        /** No request waits, or only patient and deferred ones do. */
         IDLE,
         /** An entry was requested. */
         REQUESTED,
@@ -146,12 +152,41 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
                 return;
             }
             waiting.add(request);
-            if (phase != Phase.IDLE || (request.isPatient() && holdsBack(waiting.size() == 1))) {
+            if (phase != Phase.IDLE || (request.isPatient() && holdsBack(waiting.size() == deferred + 1))) {
                 return;
             }
             phase = Phase.REQUESTED;
         }
         WakeUps.wake(requestEntry); // requests that arrive together share the command
+    }
+
+    /** Lets a request wait for an entry that is written anyway, for at most {@link #DEFERRAL_MAX}. */
+    public void defer(R request) {
+        synchronized (this) {
+            if (waiting.size() < REQUESTS_PER_COMMAND_MAX) {
+                if (deferred == 0) {
+                    timer.schedule(() -> endDeferral(request), DEFERRAL_MAX.toNanos());
+                }
+                deferred++;
+                waiting.add(request);
+                return;
+            }
+        }
+        offer(request);
+    }
+
+    private void endDeferral(R first) {
+        synchronized (this) {
+            if (deferred == 0 || !waiting.contains(first)) {
+                return;
+            }
+            deferred = 0;
+            if (phase != Phase.IDLE) {
+                return;
+            }
+            phase = Phase.REQUESTED;
+        }
+        requestEntry();
     }
 
     private void requestEntry() {
@@ -168,6 +203,7 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
         synchronized (this) {
             refused = new ArrayList<>(waiting);
             waiting.clear();
+            deferred = 0;
         }
         refused.forEach(request -> request.result().completeExceptionally(refusal));
     }
@@ -204,7 +240,7 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
     private void look() {
         synchronized (this) {
             timerSet = false;
-            if (phase != Phase.IDLE || waiting.isEmpty()) {
+            if (phase != Phase.IDLE || waiting.size() == deferred) {
                 return;
             }
             long left = heldSinceNanos + PATIENCE_NANOS - timer.nanoTime();
@@ -222,6 +258,11 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
     @Override
     public synchronized boolean hasRequests() {
         return !waiting.isEmpty();
+    }
+
+    @Override
+    public boolean delaysAppends() {
+        return isInFlight && decider.awaitsAppends();
     }
 
     @Override
@@ -247,6 +288,7 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
             }
             phase = Phase.UNDER_WAY;
             requests = takeWaiting();
+            deferred = 0;
         }
         Decision<R, A> decision = null;
         if (!requests.isEmpty() || joinsAppends) { // otherwise the requests were refused meanwhile
@@ -261,6 +303,7 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
             done(List.of());
             return null;
         }
+        isInFlight = true;
         Outcome<R, A> outcome = decision.outcome;
         // The apply thread may complete an entry, so the executor answers the callers.
         return Proposal.of(
@@ -293,7 +336,8 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
             for (int i = again.size() - 1; i >= 0; i--) {
                 waiting.addFirst(again.get(i));
             }
-            hasMore = !waiting.isEmpty() && !(waiting.stream().allMatch(Request::isPatient) && holdsBack(true));
+            isInFlight = false;
+            hasMore = waiting.size() > deferred && !(waiting.stream().allMatch(Request::isPatient) && holdsBack(true));
             phase = hasMore ? Phase.REQUESTED : Phase.IDLE;
         }
         if (hasMore) {

@@ -19,6 +19,12 @@ public interface CommandSource {
     /** Whether a caller waits for records that are being appended. Returns at once. */
     boolean awaitsAppends();
 
+    /**
+     * Whether small appends must wait, because their entry needs a command and the outcome of the last one is not handled yet. The source
+     * then proposes them. Returns at once.
+     */
+    boolean delaysAppends();
+
     /** Whether small appends may wait for this source's next command, to share its entry. */
     boolean attractsAppends();
 }

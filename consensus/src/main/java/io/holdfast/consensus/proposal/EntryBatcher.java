@@ -1,5 +1,6 @@
 package io.holdfast.consensus.proposal;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.holdfast.consensus.LoopThread;
@@ -236,7 +237,7 @@ public final class EntryBatcher implements EntryProposer {
     }
 
     private boolean mayProposeAppends() {
-        return entriesInFlight == 0
+        return (entriesInFlight == 0 && !Iterables.any(sources, CommandSource::delaysAppends))
                 || (entriesInFlight < ENTRIES_IN_FLIGHT_MAX
                         && (passedOver || appends.bytesWaiting() >= LARGE_ENTRY_BYTES));
     }

@@ -4,6 +4,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of an acquire request, or of a member that waits for records.
@@ -12,15 +13,32 @@ import java.util.Map;
  * @param bytesMax approximate limit for the size of the records
  * @param leaseMs duration of the leases; 0 for the group's default
  * @param recordBytesMax if the next record is larger, the acquire fails: see {@link #neededBytes}. 0 for no limit
+ * @param credit null if the member may not ask again
  */
-public record AcquireTerms(int recordsMax, long bytesMax, long leaseMs, long recordBytesMax) {
-    /** Leases nothing; only reports that there are records. */
-    public static final AcquireTerms NOTICE = new AcquireTerms(0, 0, 0);
+public record AcquireTerms(
+        int recordsMax,
+        long bytesMax,
+        long leaseMs,
+        long recordBytesMax,
+        @Nullable MemberCredit credit) {
 
     private static final String RECORD_BYTES = "record_bytes";
 
     public AcquireTerms(int recordsMax, long bytesMax, long leaseMs) {
         this(recordsMax, bytesMax, leaseMs, 0);
+    }
+
+    public AcquireTerms(int recordsMax, long bytesMax, long leaseMs, long recordBytesMax) {
+        this(recordsMax, bytesMax, leaseMs, recordBytesMax, null);
+    }
+
+    public AcquireTerms withCredit(@Nullable MemberCredit standing) {
+        return new AcquireTerms(recordsMax, bytesMax, leaseMs, recordBytesMax, standing);
+    }
+
+    /** How many records may be leased while they are appended. */
+    int room() {
+        return credit == null ? recordsMax : credit.records();
     }
 
     /** The size of the record that has exceeded {@code recordBytesMax}; 0 if the acquire has failed for another reason. */

@@ -229,6 +229,16 @@ final class Dispatcher {
         return activeMembers.isActive(groupId, member, holders, System.nanoTime());
     }
 
+    /** False if the group has started in this partition, and no record is ready. Reads no records. */
+    boolean mayHaveReady(long groupId) {
+        long now = clock.nowMs();
+        long endOfLog = partition.stableOffset();
+        return partition.ask(table -> {
+            QueueState state = table.state(groupId);
+            return state == null || state.hasReady(now, endOfLog);
+        });
+    }
+
     /** Whether a member would get a record now. */
     boolean canAcquire(long groupId, String member) {
         QueuePolicy policy = policy(groupId);
@@ -239,17 +249,11 @@ final class Dispatcher {
         if (search != null) {
             search.proceed(0, 0); // it wakes the members if it finds records
         }
-        long now = clock.nowMs();
-        long endOfLog = partition.stableOffset();
-        boolean worthALook = partition.ask(table -> {
-            QueueState state = table.state(groupId);
-            return state == null || state.hasReady(now, endOfLog);
-        });
-        if (!worthALook) {
+        if (!mayHaveReady(groupId)) {
             return false;
         }
         // Any record is sufficient, so priorities do not matter.
-        RecordSelector choice = look(groupId, policy, null, 1, now, endOfLog);
+        RecordSelector choice = look(groupId, policy, null, 1, clock.nowMs(), partition.stableOffset());
         return choice == null
                 || (hasTurn(policy, groupId, member)
                         && (!choice.take(member, 1, 1, bytes -> true).isEmpty()

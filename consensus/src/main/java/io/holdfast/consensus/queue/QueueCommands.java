@@ -16,7 +16,7 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
     private final Dispatcher dispatcher;
     private final LeaderClock clock;
     private final ReadyWaiters waiters;
-    private final EarlyLeases earlyLeases;
+    private final StandingCredit credit;
     private final RecordCache.View records;
     private final Activity activity;
 
@@ -26,14 +26,14 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
             Dispatcher dispatcher,
             LeaderClock clock,
             ReadyWaiters waiters,
-            EarlyLeases earlyLeases,
+            StandingCredit credit,
             RecordCache.View records,
             Activity activity) {
         this.partition = partition;
         this.dispatcher = dispatcher;
         this.clock = clock;
         this.waiters = waiters;
-        this.earlyLeases = earlyLeases;
+        this.credit = credit;
         this.records = records;
         this.activity = activity;
     }
@@ -45,9 +45,14 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
         }
         records.forgetBefore(partition.ask(QueueTable::needed));
         long now = clock.nowMs();
-        QueueEntry entry = new QueueEntry(partition, dispatcher, requests, now);
-        entry.decide();
-        earlyLeases.addTo(entry);
+        QueueEntry entry = new QueueEntry(partition, dispatcher, credit, requests, now);
+        try {
+            entry.decide();
+            credit.addTo(entry);
+        } catch (RuntimeException e) { // members may wait for its operations already
+            entry.fail(e);
+            throw e;
+        }
         return entry.isEmpty()
                 ? null
                 : new CommandQueue.Decision<>(entry.command(), (reply, failure) -> applied(entry, now, reply, failure));
@@ -64,7 +69,7 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
 
     @Override
     public boolean awaitsAppends() {
-        return !waiters.isEmpty();
+        return credit.awaitsAppends();
     }
 
     @Override

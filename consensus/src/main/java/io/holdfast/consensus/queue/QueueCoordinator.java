@@ -56,6 +56,7 @@ public final class QueueCoordinator {
     private final Dispatcher dispatcher;
     private final LapsedMembers lapsed;
     private final ReadyWaiters waiters;
+    private final StandingCredit credit;
     private final SettleRates rates = new SettleRates();
     private final QueueViews views;
     private final OperatorRequests operators;
@@ -83,12 +84,13 @@ public final class QueueCoordinator {
         admission = new BacklogAdmission(sweeps, resources);
         dispatcher = new Dispatcher(partition, policies, records, clock, selective, sweeps, demand);
         lapsed = new LapsedMembers(clock::nowMs);
-        waiters = new ReadyWaiters(partition, executor, resources.timer(), lapsed, dispatcher::canAcquire);
+        waiters = new ReadyWaiters(partition, executor, resources.timer(), lapsed, this::canAcquire);
+        credit = new StandingCredit(partition, dispatcher, records, waiters, resources.timer(), this::offer);
         views = new QueueViews(partition, dispatcher, selective, records, clock, waiters, rates);
         operators = new OperatorRequests(partition, this, policies, records);
         kept = new NonExpiringLeases(partition, this, dispatcher, clock, waiters);
         deadLetters = new DeadLetterSource(partition, this, records, executor);
-        EarlyLeases earlyLeases = new EarlyLeases(partition, dispatcher, records, waiters, this::release);
+
         requests = new CommandQueue<>(
                 LIMIT,
                 QueueTable.TYPE,
@@ -96,7 +98,15 @@ public final class QueueCoordinator {
                 partition.entries(),
                 executor,
                 resources.timer(),
-                new QueueCommands(partition, dispatcher, clock, waiters, earlyLeases, records, activity));
+                new QueueCommands(partition, dispatcher, clock, waiters, credit, records, activity));
+    }
+
+    private boolean canAcquire(long groupId, String member) {
+        return credit.hasRecordsFor(groupId, member) || dispatcher.canAcquire(groupId, member);
+    }
+
+    private void offer(QueueRequest request) {
+        requests.offer(request);
     }
 
     private LogSlice readIfThere(long offset, long untilOffset, int bytesMax) {
@@ -124,6 +134,16 @@ public final class QueueCoordinator {
                 new QueueRequest.Acquire(groupId, member, terms, early, new CompletableFuture<>());
         dispatcher.seen(groupId, member);
         QueuePolicy policy = policies.of(groupId);
+        if (terms.credit() == null || policy == null || policy.isExclusive()) { // even an empty answer takes its turn
+            return select(acquire);
+        }
+        return CompletableFuture.supplyAsync(() -> credit.tryAnswer(acquire), executor)
+                .thenCompose(isAnswered -> isAnswered ? acquire.result() : select(acquire));
+    }
+
+    private CompletableFuture<List<LeasedRecord>> select(QueueRequest.Acquire acquire) {
+        long groupId = acquire.groupId();
+        QueuePolicy policy = policies.of(groupId);
         MatchSearch search = selective.of(groupId, policy);
         if (policy != null && policy.backlog().dropsOldest()) { // such a group has no filter
             sweeps.whenSwept(groupId).thenRun(() -> requests.offer(acquire));
@@ -134,8 +154,9 @@ public final class QueueCoordinator {
             return acquire.result();
         }
         long endOfLog = partition.stableOffset();
-        CompletableFuture<Void> searched =
-                policy.isPrioritized() ? search.proceed() : search.proceed(terms.recordsMax(), 1);
+        CompletableFuture<Void> searched = policy.isPrioritized()
+                ? search.proceed()
+                : search.proceed(acquire.terms().recordsMax(), 1);
         return searched.handle((ok, failure) ->
                         failure != null || search.hasReached(endOfLog) ? failure : Dispatcher.searching())
                 .thenCompose(failure -> {
@@ -165,19 +186,36 @@ public final class QueueCoordinator {
     }
 
     /**
-     * Completes when there are records for a member. If the terms allow it and no other member of the group waits here, it completes with
+     * Completes when there are records for a member. If the terms allow it and the member has its turn, it completes with
      * records that were leased while they were appended. Otherwise it completes with an empty list, and the member should acquire. Cancel
      * the future to stop waiting; records leased meanwhile are released.
      */
     public CompletableFuture<List<LeasedRecord>> whenReady(long groupId, String member, AcquireTerms terms) {
         dispatcher.seen(groupId, member);
-        CompletableFuture<List<LeasedRecord>> ready = waiters.add(groupId, member, terms);
+        boolean wasAwaited = credit.awaitsAppends();
+        ReadyWaiters.Waiter waiter = new ReadyWaiters.Waiter(groupId, member, terms);
+        credit.waits(waiter);
+        CompletableFuture<List<LeasedRecord>> ready = waiters.add(waiter);
         demand.waits(groupId, member, ready);
-        if (partition.entries().appendBytes()
-                > 0) { // otherwise small appends would wait for the next command although a member waits for them
+        if (!wasAwaited
+                && partition.entries().appendBytes()
+                        > 0) { // otherwise small appends would wait for the next command although a member waits for
+            // them
             executor.execute(partition.entries()::proposeAppends);
         }
         return ready;
+    }
+
+    /** Writes an operation with the next appends, if the group's records arrive steadily. */
+    private CompletableFuture<QueueResult> changeLater(
+            Function<QueueTable, @Nullable QueueOperation> operation, boolean isPatient) {
+        QueueRequest.Change change = new QueueRequest.Change(operation, isPatient, new CompletableFuture<>());
+        if (isPatient && credit.leasesEvery(CommandQueue.DEFERRAL_MAX)) {
+            requests.defer(change);
+        } else {
+            requests.offer(change);
+        }
+        return change.result();
     }
 
     /** Releases leases, as their member could do itself. */
@@ -207,10 +245,23 @@ public final class QueueCoordinator {
     /** @param transaction freezes the leases until it ends; all outcomes must then be accept. Null for none */
     public CompletableFuture<List<Optional<Throwable>>> settle(
             long groupId, List<LeaseSettlement> settlements, @Nullable TransactionStamp transaction) {
+        return settle(groupId, settlements, transaction, this::change);
+    }
+
+    /** For settlements that no client waits for. */
+    public CompletableFuture<List<Optional<Throwable>>> settleLater(long groupId, List<LeaseSettlement> settlements) {
+        return settle(groupId, settlements, null, this::changeLater);
+    }
+
+    private CompletableFuture<List<Optional<Throwable>>> settle(
+            long groupId,
+            List<LeaseSettlement> settlements,
+            @Nullable TransactionStamp transaction,
+            Settlements.Writer writer) {
         QueuePolicy policy = policies.of(groupId);
         return policy == null
                 ? CompletableFuture.failedFuture(Dispatcher.noSuchGroup())
-                : Settlements.write(this, groupId, policy, settlements, transaction)
+                : Settlements.write(writer, groupId, policy, settlements, transaction)
                         .thenApply(failures -> {
                             rates.count(groupId, settlements, failures);
                             return failures;
@@ -233,6 +284,10 @@ public final class QueueCoordinator {
 
     public NonExpiringLeases kept() {
         return kept;
+    }
+
+    public StandingCredit credit() {
+        return credit;
     }
 
     public SelectiveGroups selective() {
@@ -267,6 +322,7 @@ public final class QueueCoordinator {
     public void follows(Refusal refusal) {
         requests.refuseWaiting(refusal);
         waiters.fail(refusal);
+        credit.follows();
         dispatcher.clear();
         rates.clear();
     }
@@ -308,7 +364,8 @@ public final class QueueCoordinator {
         } else if (timed[0] && clock.lagMs() > CLOCK_LAG_MS_MAX) {
             requests.offer(new QueueRequest.Time(new CompletableFuture<>()));
         }
-        if (!timed[0] && deleted.isEmpty() && requests.isIdle()) {
+        boolean hasUncollected = credit.tick();
+        if (!timed[0] && !hasUncollected && deleted.isEmpty() && requests.isIdle()) {
             activity.calm(changes);
             records.forget();
         }

@@ -1,16 +1,17 @@
 package io.holdfast.consensus.queue;
 
-import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.CommandQueue;
 import io.holdfast.consensus.queue.QueueRequest.Acquire;
 import io.holdfast.consensus.queue.QueueRequest.Change;
 import io.holdfast.consensus.queue.QueueRequest.Time;
 import io.holdfast.consensus.queue.RecordSelector.Chosen;
+import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
+import io.holdfast.internal.v1.RunPhase;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,13 +21,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one Raft entry: turns requests into operations, and the results of the operations into answers. One thread at a time. */
 final class QueueEntry {
     private final QueuePartition partition;
     private final Dispatcher dispatcher;
+    private final StandingCredit credit;
     private final List<QueueRequest> requests;
     private final long nowMs;
     private final long endOfLog;
@@ -38,8 +39,12 @@ final class QueueEntry {
 
     /** How many records the entry leases from those that exist, by group. */
     private final Map<Long, Long> chosenCounts = new HashMap<>();
-    /** Groups whose last record the entry leases. */
-    private final Set<Long> exhausted = new HashSet<>();
+    /** Groups whose standing credit the entry ends. */
+    private final Set<Long> revoked = new HashSet<>();
+    /** Groups in which the entry must not lease the records that it appends, because others may have to come first. */
+    private final Set<Long> reordered = new HashSet<>();
+    /** Complete with the entry. */
+    private final List<CompletableFuture<Void>> revocations = new ArrayList<>();
     /** Groups in which the entry releases records that no consumer has seen. Later records must not overtake them. */
     private final Set<Long> returning = new HashSet<>();
     /** Requests for which there are no records now. */
@@ -56,9 +61,15 @@ final class QueueEntry {
 
     private static final Proposed NOBODY = new Proposed(result -> {}, why -> {});
 
-    QueueEntry(QueuePartition partition, Dispatcher dispatcher, List<QueueRequest> requests, long nowMs) {
+    QueueEntry(
+            QueuePartition partition,
+            Dispatcher dispatcher,
+            StandingCredit credit,
+            List<QueueRequest> requests,
+            long nowMs) {
         this.partition = partition;
         this.dispatcher = dispatcher;
+        this.credit = credit;
         this.requests = requests;
         this.nowMs = nowMs;
         endOfLog = partition.stableOffset();
@@ -93,6 +104,8 @@ final class QueueEntry {
             decide(acquire);
         } else if (request instanceof Change change) {
             decide(change);
+        } else if (request instanceof QueueRequest.Revoke revoke) {
+            decide(revoke);
         } else if (request instanceof Time) {
             tellsTime = true;
         }
@@ -135,29 +148,31 @@ final class QueueEntry {
         return all;
     }
 
-    /** Whether this entry already assigns the group's available records. */
-    boolean hasDecidedAbout(long groupId) {
-        return choices.containsKey(groupId) || postponed.containsKey(groupId) || returning.contains(groupId);
+    /** How many of the records that are being appended this entry may lease to a member. None while it leaves others ready. */
+    long allowedEarly(long groupId, QueuePolicy policy, String member) {
+        if (postponed.containsKey(groupId) || reordered.contains(groupId) || bytes >= CommandQueue.COMMAND_BYTES_FULL) {
+            return 0;
+        }
+        long chosen = chosenCounts.getOrDefault(groupId, 0L);
+        return partition.ask(table -> {
+            QueueState state = table.state(groupId);
+            return state == null || leavesReady(state, chosen)
+                    ? 0
+                    : RecordSelector.allowedEarly(state, policy, member, chosen);
+        });
     }
 
-    /** Whether the entry leases all records that the group has ready, if the group delivers them by offset. */
-    boolean exhausts(long groupId) {
-        return exhausted.contains(groupId);
-    }
-
-    long chosenCount(long groupId) {
-        return chosenCounts.getOrDefault(groupId, 0L);
-    }
-
-    long nowMs() {
-        return nowMs;
+    private boolean leavesReady(QueueState state, long chosen) {
+        return chosen == 0
+                ? state.hasReady(nowMs, endOfLog)
+                : chosen < state.runs().records(RunPhase.RUN_PHASE_READY) + endOfLog - state.next();
     }
 
     long endOfLog() {
         return endOfLog;
     }
 
-    static LeasedRecord leased(
+    private static LeasedRecord leased(
             long offset, RecordCache.Found found, long leaseMs, long leaseId, GrantedRange granted, boolean alone) {
         return new LeasedRecord(
                 offset,
@@ -175,12 +190,39 @@ final class QueueEntry {
         if (operation == null) {
             change.result().complete(QueueResult.getDefaultInstance());
         } else {
+            if (!onlyEndsOrExtendsLeases(operation)) {
+                revoke(operation.getGroupId());
+                reordered.add(operation.getGroupId());
+            }
             propose(operation, new Proposed(change.result()::complete, change.result()::completeExceptionally));
             if (operation.getSettle().getUnseen()) {
                 returning.add(operation.getGroupId());
             } else if (operation.hasSeek()) {
                 postponed.putIfAbsent(operation.getGroupId(), new ArrayList<>());
             }
+        }
+    }
+
+    private static boolean onlyEndsOrExtendsLeases(QueueOperation operation) {
+        return switch (operation.getSettle().getOutcome()) {
+            case OUTCOME_ACCEPT, OUTCOME_REJECT, OUTCOME_EXTEND -> true;
+            default -> false;
+        };
+    }
+
+    private void decide(QueueRequest.Revoke revoke) {
+        revoke(revoke.groupId());
+        if (returning.contains(revoke.groupId())) {
+            revocations.add(revoke.result());
+        } else {
+            revoke.result().complete(null);
+        }
+    }
+
+    private void revoke(long groupId) {
+        if (revoked.add(groupId) && credit.revokeIn(this, groupId)) {
+            returning.add(groupId);
+            postponed.putIfAbsent(groupId, new ArrayList<>());
         }
     }
 
@@ -200,6 +242,14 @@ final class QueueEntry {
         if (policy == null) {
             acquire.result().completeExceptionally(Dispatcher.noSuchGroup());
             return;
+        }
+        boolean hasCredit = acquire.terms().credit() != null;
+        if (hasCredit && credit.tryCollect(acquire)) {
+            return;
+        }
+        // A member without credit may ask only once, so no record must be hidden from it.
+        if (!hasCredit || credit.hasRecordsFor(acquire.groupId(), acquire.member())) {
+            revoke(acquire.groupId());
         }
         if (isKept(acquire) && returning.contains(acquire.groupId())) {
             postponed.putIfAbsent(acquire.groupId(), new ArrayList<>());
@@ -242,9 +292,11 @@ final class QueueEntry {
         }
         long leaseMs = policy.leaseMs(acquire.terms().leaseMs());
         chosenCounts.merge(acquire.groupId(), (long) chosen.size(), Long::sum);
-        CompletableFuture<List<LeasedRecord>> answer = leaseMs == NonExpiringLeases.LEASE_MS && last == endOfLog - 1
-                ? withRest(acquire, chosen)
-                : acquire.result();
+        credit.served(acquire.groupId(), acquire.member(), acquire.terms(), chosen.size());
+        if (chosen.stream().anyMatch(Chosen::hasFailed)) {
+            reordered.add(acquire.groupId());
+        }
+        CompletableFuture<List<LeasedRecord>> answer = acquire.result();
         propose(
                 QueueOperation.newBuilder()
                         .setGroupId(acquire.groupId())
@@ -252,39 +304,6 @@ final class QueueEntry {
                         .build(),
                 new Proposed(
                         result -> answer.complete(leased(chosen, leaseMs, result)), answer::completeExceptionally));
-    }
-
-    /**
-     * Lets a request that has got the last records also get those that this entry appends. Otherwise a steady stream would stay one entry
-     * behind forever, once it is behind.
-     *
-     * @return the future for the chosen records
-     */
-    private CompletableFuture<List<LeasedRecord>> withRest(Acquire acquire, List<Chosen> chosen) {
-        AcquireTerms terms = acquire.terms();
-        long bytes = chosen.stream()
-                .mapToLong(one -> RecordCache.size(one.found().record()))
-                .sum();
-        Acquire rest = new Acquire(
-                acquire.groupId(),
-                acquire.member(),
-                new AcquireTerms(
-                        terms.recordsMax() - chosen.size(),
-                        terms.bytesMax() - bytes,
-                        terms.leaseMs(),
-                        terms.recordBytesMax()),
-                acquire.early(),
-                new CompletableFuture<>());
-        unserved.add(rest);
-        exhausted.add(acquire.groupId());
-        CompletableFuture<List<LeasedRecord>> first = new CompletableFuture<>();
-        first.thenCombine(
-                        rest.result(),
-                        (some, more) -> acquire.result()
-                                .complete(Stream.concat(some.stream(), more.stream())
-                                        .toList()))
-                .exceptionally(failure -> acquire.result().completeExceptionally(FutureFailures.of(failure)));
-        return first;
     }
 
     private void open(Acquire acquire, QueuePolicy policy) {
@@ -320,14 +339,16 @@ final class QueueEntry {
         for (int i = 0; i < results.size(); i++) {
             proposed.get(i).answer.accept(results.get(i));
         }
+        revocations.forEach(revocation -> revocation.complete(null));
         List<QueueRequest> again = new ArrayList<>();
         postponed.values().forEach(again::addAll);
         again.addAll(surplus);
         return again;
     }
 
-    private void fail(Throwable why) {
+    void fail(Throwable why) {
         proposed.forEach(one -> one.failure.accept(why));
+        revocations.forEach(revocation -> revocation.completeExceptionally(why));
         postponed.values().forEach(all -> all.forEach(one -> one.result().completeExceptionally(why)));
     }
 

@@ -27,6 +27,9 @@ sealed interface QueueRequest extends CommandQueue.Request {
             CompletableFuture<QueueResult> result)
             implements QueueRequest {}
 
+    /** Ends the standing credit in a group, and releases its uncollected leases. */
+    record Revoke(long groupId, CompletableFuture<Void> result) implements QueueRequest {}
+
     /** Only writes the current time. */
     record Time(CompletableFuture<Void> result) implements QueueRequest {}
 }

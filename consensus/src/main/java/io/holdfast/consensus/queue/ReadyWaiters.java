@@ -2,8 +2,11 @@ package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -66,11 +69,6 @@ final class ReadyWaiters {
             return true;
         }
 
-        /** The entry failed; the member continues to wait. */
-        void notLeased(Throwable why) {
-            leased(List.of());
-        }
-
         /**
          * Ends the wait. If an entry in flight may lease records to this member, the wait ends after that entry, because the leases remain
          * valid under a new leader.
@@ -86,8 +84,6 @@ final class ReadyWaiters {
         }
     }
 
-    /** If more members wait, the search for single waiters would take too long. */
-    private static final int LOOKED_AT_MAX = 16;
     /** A normal notification arrives much earlier than this. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -109,8 +105,7 @@ final class ReadyWaiters {
         this.check = check;
     }
 
-    CompletableFuture<List<LeasedRecord>> add(long groupId, String member, AcquireTerms terms) {
-        Waiter waiter = new Waiter(groupId, member, terms);
+    CompletableFuture<List<LeasedRecord>> add(Waiter waiter) {
         synchronized (this) {
             waiters.add(waiter);
         }
@@ -226,22 +221,20 @@ final class ReadyWaiters {
     }
 
     /**
-     * The waiters that want records and are the only waiter of their group. Where several members wait, they share the records by
-     * acquiring.
+     * By group, the waiters to which an entry may lease its records, the longest wait first. There are none if several members wait and one
+     * has no standing credit: they share the records by acquiring.
      */
-    synchronized List<Waiter> alone() {
-        if (waiters.isEmpty() || waiters.size() > LOOKED_AT_MAX) {
-            return List.of();
+    Map<Long, List<Waiter>> inTurn() {
+        List<Waiter> all = all();
+        Set<Waiter> later = lapsed.behindOthers(all);
+        Map<Long, List<Waiter>> groups = new HashMap<>();
+        all.forEach(waiter ->
+                groups.computeIfAbsent(waiter.groupId, id -> new ArrayList<>()).add(waiter));
+        for (List<Waiter> group : groups.values()) {
+            boolean mustAcquire = group.size() > 1 && group.stream().anyMatch(waiter -> waiter.terms.credit() == null);
+            group.removeIf(waiter -> mustAcquire || waiter.yields || later.contains(waiter));
         }
-        return waiters.stream()
-                .filter(waiter -> waiter.terms.recordsMax() > 0
-                        && !waiter.yields
-                        && waiters.stream().noneMatch(other -> other != waiter && other.groupId == waiter.groupId))
-                .toList();
-    }
-
-    synchronized boolean isAwaited(long groupId) {
-        return waiters.stream().anyMatch(waiter -> waiter.groupId == groupId);
+        return groups;
     }
 
     synchronized boolean isEmpty() {

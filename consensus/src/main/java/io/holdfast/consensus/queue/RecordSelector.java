@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 final class RecordSelector {
     static final int DEAD_PENDING_MAX = 10_000;
     /** Approximate size of a delivery in a response, in addition to key, value and headers. */
-    private static final int DELIVERY_BYTES = 100;
+    static final int DELIVERY_BYTES = 100;
 
     /** A member may hold other records for a long time. After this delay, it gets a suspect record although it holds others. */
     private static final long ALONE_PATIENCE_MS = 30_000;

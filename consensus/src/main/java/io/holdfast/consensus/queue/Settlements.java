@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +35,17 @@ final class Settlements {
     /** If fewer leases are allowed at a time, a delayed settlement would keep the group or the member waiting. */
     private static final int ROOM_MIN = 100;
 
+    /** See {@link QueueCoordinator#change}. */
+    interface Writer {
+        CompletableFuture<QueueResult> change(
+                Function<QueueTable, @Nullable QueueOperation> operation, boolean isPatient);
+    }
+
     private Settlements() {}
 
     /** Completes with the reason why each settlement was refused, or empty if it was accepted. The future itself never fails. */
     static CompletableFuture<List<Optional<Throwable>>> write(
-            QueueCoordinator coordinator,
+            Writer writer,
             long groupId,
             QueuePolicy policy,
             List<LeaseSettlement> settlements,
@@ -55,8 +62,7 @@ final class Settlements {
                     .setFrom(start.getOffset())
                     .setTo(start.getOffset() + count)
                     .build();
-            parts.add(coordinator
-                    .change(
+            parts.add(writer.change(
                             table -> operation(table, groupId, policy, start, range, transaction),
                             transaction == null && isPatient(policy, start))
                     .handle((result, failure) -> failure == null

@@ -79,6 +79,7 @@ class EntryBatcherTest {
         ByteString next;
 
         boolean awaitsAppends;
+        boolean delaysAppends;
         boolean isStopped;
 
         @Override
@@ -98,6 +99,11 @@ class EntryBatcherTest {
         @Override
         public boolean hasRequests() {
             return next != null;
+        }
+
+        @Override
+        public boolean delaysAppends() {
+            return delaysAppends;
         }
 
         @Override
@@ -141,6 +147,20 @@ class EntryBatcherTest {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
         builder.add(new LogRecord(1, null, new byte[bytes], List.of()));
         return new BatchAppend(builder.build(), new BatchAppend.Sequence(7, 0, sequence), BatchAppend.Terms.NONE);
+    }
+
+    @Test
+    void shouldDelayAppendsUntilTheirEntryCanHaveACommand() {
+        batcher.release();
+        commands.delaysAppends = true;
+        batcher.append(batch(0));
+        assertThat(proposed).isEmpty();
+
+        commands.delaysAppends = false;
+        commands.next = COMMAND;
+        batcher.proposeAppends();
+
+        assertThat(commandsOf(0)).containsExactly(COMMAND);
     }
 
     /** A decision can read from disk, and wait for the state lock. */

@@ -52,7 +52,7 @@ class LapsedMembersTest {
     }
 
     private CompletableFuture<?> await(String member) {
-        return queues.coordinator.whenReady(TestQueues.GROUP, member, AcquireTerms.NOTICE);
+        return queues.coordinator.whenReady(TestQueues.GROUP, member, new AcquireTerms(0, 0, 0));
     }
 
     private void pass(long ms) {

@@ -88,12 +88,19 @@ class NonExpiringLeasesTest {
         queues.inFlightMax = 7;
         queues.partition.append("");
         queues.partition.waiting.addAll(List.of("", "", ""));
-        assertThat(offsets(queues.coordinator.acquire(GROUP, FEED, terms(3), true)))
-                .containsExactly(0L, 1L, 2L);
+        assertThat(takeWithCredit(3)).containsExactly(0L);
+        int entries = queues.partition.commands.size();
+        assertThat(takeWithCredit(2)).containsExactly(1L, 2L);
 
         queues.partition.waiting.addAll(List.of("", "", "", "", ""));
-        assertThat(offsets(queues.coordinator.acquire(GROUP, FEED, terms(10), true)))
-                .containsExactly(3L, 4L, 5L, 6L);
+        assertThat(takeWithCredit(10)).containsExactly(3L);
+        assertThat(takeWithCredit(9)).containsExactly(4L, 5L, 6L);
+        assertThat(queues.partition.commands).hasSize(entries + 1);
+    }
+
+    private List<Long> takeWithCredit(int records) {
+        return offsets(queues.coordinator.acquire(
+                GROUP, FEED, terms(records).withCredit(MemberCredit.reconciled(records)), true));
     }
 
     @Test

@@ -241,13 +241,13 @@ class QueueCoordinatorTest {
     @Test
     void shouldWakeAMemberWhenThereIsSomethingForItAndNotBefore() {
         queues.acquire(1).join();
-        CompletableFuture<List<LeasedRecord>> ready = coordinator.whenReady(GROUP, "m", AcquireTerms.NOTICE);
+        CompletableFuture<List<LeasedRecord>> ready = coordinator.whenReady(GROUP, "m", new AcquireTerms(0, 0, 0));
         assertThat(ready).isNotDone();
         partition.append("");
         assertThat(ready).isDone();
 
         LeasedRecord record = queues.acquire(1).join().get(0);
-        ready = coordinator.whenReady(GROUP, "m", AcquireTerms.NOTICE);
+        ready = coordinator.whenReady(GROUP, "m", new AcquireTerms(0, 0, 0));
         assertThat(ready).isNotDone();
         queues.settle(Outcome.OUTCOME_RELEASE, record).join();
         assertThat(ready).isDone();
@@ -255,7 +255,7 @@ class QueueCoordinatorTest {
         queues.inFlightMax = 1;
         record = queues.acquire(1).join().get(0);
         partition.append("", "");
-        ready = coordinator.whenReady(GROUP, "m", AcquireTerms.NOTICE);
+        ready = coordinator.whenReady(GROUP, "m", new AcquireTerms(0, 0, 0));
         assertThat(ready).as("as many out as may be").isNotDone();
         queues.settle(Outcome.OUTCOME_ACCEPT, record).join();
         assertThat(ready).isDone();
@@ -267,7 +267,7 @@ class QueueCoordinatorTest {
         queues.acquire(1).join();
         partition.slow = true;
         CompletableFuture<List<LeasedRecord>> underWay = queues.acquire(1);
-        CompletableFuture<List<LeasedRecord>> ready = coordinator.whenReady(GROUP, "m", AcquireTerms.NOTICE);
+        CompletableFuture<List<LeasedRecord>> ready = coordinator.whenReady(GROUP, "m", new AcquireTerms(0, 0, 0));
         partition.leads = false;
         coordinator.follows(partition.notLeader());
         assertThat(ready).isCompletedExceptionally();

@@ -113,6 +113,18 @@ final class TestQueues implements QueuePolicies {
         return coordinator.whenReady(GROUP, member, new AcquireTerms(max, 1 << 20, 0));
     }
 
+    CompletableFuture<List<Optional<Throwable>>> settleLater(Outcome outcome, LeasedRecord record) {
+        return coordinator.settleLater(GROUP, List.of(settlement(outcome, record)));
+    }
+
+    private static LeaseSettlement settlement(Outcome outcome, LeasedRecord record) {
+        return LeaseSettlement.newBuilder()
+                .setOffset(record.offset())
+                .setLeaseId(record.leaseId())
+                .setOutcome(outcome)
+                .build();
+    }
+
     static List<Long> offsets(CompletableFuture<List<LeasedRecord>> leased) {
         return leased.join().stream().map(LeasedRecord::offset).toList();
     }
@@ -129,13 +141,7 @@ final class TestQueues implements QueuePolicies {
             Outcome outcome, List<LeasedRecord> records, @Nullable TransactionStamp transaction) {
         return coordinator.settle(
                 GROUP,
-                records.stream()
-                        .map(record -> LeaseSettlement.newBuilder()
-                                .setOffset(record.offset())
-                                .setLeaseId(record.leaseId())
-                                .setOutcome(outcome)
-                                .build())
-                        .toList(),
+                records.stream().map(record -> settlement(outcome, record)).toList(),
                 transaction);
     }
 }

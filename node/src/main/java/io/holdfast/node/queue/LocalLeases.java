@@ -4,6 +4,7 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.LeasedRecord;
+import io.holdfast.consensus.queue.MemberCredit;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.AcquireResponse;
@@ -24,13 +25,17 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import org.jspecify.annotations.Nullable;
 
 /** Leases records of the partitions that this node leads. Any thread; every failure is a {@link Refusal}. */
 final class LocalLeases {
     /** Least number of records to request from one partition; a smaller share is not worth a Raft entry. */
     static final int RECORDS_PER_SHARE_MIN = 128;
+    /** Shorter leases get no standing credit, because a lease runs while it waits to be collected. */
+    private static final long CREDIT_LEASE_MS_MIN = 5_000;
 
     private final LocalQueues queues;
+    private final SettlementRouter settlements;
     private final LeaseTokens tokens;
     private final QueueMetrics metrics;
     private final Executor executor;
@@ -40,11 +45,13 @@ final class LocalLeases {
 
     LocalLeases(
             LocalQueues queues,
+            SettlementRouter settlements,
             LeaseTokens tokens,
             QueueMetrics metrics,
             Executor executor,
             ScheduledExecutorService timer) {
         this.queues = queues;
+        this.settlements = settlements;
         this.tokens = tokens;
         this.metrics = metrics;
         this.executor = executor;
@@ -108,7 +115,9 @@ final class LocalLeases {
                                 group.getGroupId(),
                                 request.getMember(),
                                 new AcquireTerms(
-                                        recordsMax, bytesMax, request.getLeaseMs(), request.getRecordBytesMax()),
+                                                recordsMax, bytesMax, request.getLeaseMs(), request.getRecordBytesMax())
+                                        .withCredit(
+                                                credit(group, partition, request.getCredit(), request.getLeaseMs())),
                                 // With several partitions, another one may have records at once.
                                 request.getPartitionsCount() == 1))
                 .handle((records, failure) -> {
@@ -123,6 +132,12 @@ final class LocalLeases {
                     }
                     return part;
                 });
+    }
+
+    private @Nullable MemberCredit credit(GroupRow group, int partition, int records, long leaseMs) {
+        long effectiveMs =
+                leaseMs > 0 ? leaseMs : Durations.toMillis(group.getConfig().getLease());
+        return effectiveMs < CREDIT_LEASE_MS_MIN ? null : settlements.credit(group, partition, records);
     }
 
     private Delivery delivery(GroupRow group, int partition, LeasedRecord leased) {
@@ -151,10 +166,15 @@ final class LocalLeases {
         AcquireTerms terms = request.getPartitionsCount() == 1
                 ? new AcquireTerms(
                         request.getRecordsMax(), request.getBytesMax(), request.getLeaseMs(), request.getBytesMax())
-                : AcquireTerms.NOTICE;
+                : new AcquireTerms(0, 0, request.getLeaseMs());
         for (int partition : request.getPartitionsList()) {
             CompletableFuture<List<LeasedRecord>> wait = queues.onLeader(
-                    group, partition, replica -> replica.whenReady(group.getGroupId(), request.getMember(), terms));
+                    group,
+                    partition,
+                    replica -> replica.whenReady(
+                            group.getGroupId(),
+                            request.getMember(),
+                            terms.withCredit(credit(group, partition, request.getCredit(), request.getLeaseMs()))));
             waits.add(wait);
             wait.whenComplete((leased, failure) -> {
                 if (result.isDone() && failure != null) {

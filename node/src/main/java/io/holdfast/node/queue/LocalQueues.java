@@ -100,7 +100,9 @@ public final class LocalQueues {
         long groupId = request.getGroupId();
         List<LeaseSettlement> settlements = request.getSettlementsList();
         if (!request.hasTransaction()) {
-            return queues.coordinator().settle(groupId, settlements);
+            return request.getDeferrable()
+                    ? queues.coordinator().settleLater(groupId, settlements)
+                    : queues.coordinator().settle(groupId, settlements);
         }
         return transactions.write(
                 context,

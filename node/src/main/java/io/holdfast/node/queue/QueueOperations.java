@@ -103,7 +103,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
         long waitNanos = TimeUnit.MILLISECONDS.toNanos(Durations.toMillis(request.getWait()));
         long latest = context.callerDeadlineNanos() - TimeUnit.MILLISECONDS.toNanos(EARLY_MS);
         long until = Math.min(System.nanoTime() + waitNanos, latest);
-        return groups.of(context, request).thenCompose(group -> poll(context, request, group, until));
+        return groups.of(context, request).thenCompose(group -> poll(context, request, group, until, 0));
     }
 
     @Override
@@ -111,37 +111,47 @@ public final class QueueOperations implements ReceiveCall.Queues {
         return groups.of(context, request);
     }
 
-    /** Polls for a member. If the member has cancelled meanwhile, its leases are released. */
     @Override
     public CompletableFuture<PollResponse> poll(
             RequestContext context, PollRequest request, GroupRow group, long until) {
+        return poll(context, request, group, until, request.getRecordsMax());
+    }
+
+    /**
+     * Polls for a member. If the member has cancelled meanwhile, its leases are released.
+     *
+     * @param credit the room of a member that polls again at once, which its partitions share; otherwise 0
+     */
+    private CompletableFuture<PollResponse> poll(
+            RequestContext context, PollRequest request, GroupRow group, long until, int credit) {
+        List<Integer> partitions = partitions(request, group);
         AcquireRequest acquire = AcquireRequest.newBuilder()
                 .setGroupId(group.getGroupId())
                 .setMember(request.getMember())
+                .setCredit(credit / partitions.size())
                 .setRecordsMax(Math.max(1, request.getRecordsMax()))
                 .setBytesMax(request.getBytesMax() == 0 ? BYTES_DEFAULT : Math.min(request.getBytesMax(), BYTES_MAX))
                 .setLeaseMs(Durations.toMillis(request.getLease()))
                 .build();
-        return polls.poll(context, acquire, group, partitions(request, group), until)
-                .thenApply(deliveries -> {
-                    // Each partition returns at least one record, however large.
-                    List<Delivery> sent = context.isCancelled() ? List.of() : ResponseSize.fitting(deliveries);
-                    if (sent.size() < deliveries.size()) {
-                        settlements.release(group, deliveries.subList(sent.size(), deliveries.size()));
-                    }
-                    Delivery alone = alone(sent);
-                    // Several partitions, which do not know of each other, returned records.
-                    if (alone != null && sent.size() > 1) {
-                        settlements.release(
-                                group, sent.stream().filter(one -> one != alone).toList());
-                        sent = List.of(alone);
-                    }
-                    return PollResponse.newBuilder()
-                            .setHeader(node.headers().header())
-                            .setGroupId(group.getGroupId())
-                            .addAllDeliveries(sent)
-                            .build();
-                });
+        return polls.poll(context, acquire, group, partitions, until).thenApply(deliveries -> {
+            // Each partition returns at least one record, however large.
+            List<Delivery> sent = context.isCancelled() ? List.of() : ResponseSize.fitting(deliveries);
+            if (sent.size() < deliveries.size()) {
+                settlements.release(group, deliveries.subList(sent.size(), deliveries.size()));
+            }
+            Delivery alone = alone(sent);
+            // Several partitions, which do not know of each other, returned records.
+            if (alone != null && sent.size() > 1) {
+                settlements.release(
+                        group, sent.stream().filter(one -> one != alone).toList());
+                sent = List.of(alone);
+            }
+            return PollResponse.newBuilder()
+                    .setHeader(node.headers().header())
+                    .setGroupId(group.getGroupId())
+                    .addAllDeliveries(sent)
+                    .build();
+        });
     }
 
     /** The first record that must be delivered alone; null if there is none. */

@@ -345,14 +345,15 @@ final class QueueRouter {
                         .setGroupId(group.getGroupId())
                         .addAllPartitions(led)
                         .setMember(request.getMember())
+                        .setCredit(request.getCredit())
+                        .setLeaseMs(request.getLeaseMs())
                         .setWaitMs(waitMs);
                 if (node == state.nodeId()
                         // With a single local partition, no answer can be lost or compete with another.
                         && partitions.size() == 1) {
                     await.setRecordsMax(request.getRecordsMax())
                             // A waiting poll has reserved nothing.
-                            .setBytesMax(Math.min(request.getBytesMax(), ResponseBudget.SMALL_BYTES))
-                            .setLeaseMs(request.getLeaseMs());
+                            .setBytesMax(Math.min(request.getBytesMax(), ResponseBudget.SMALL_BYTES));
                 }
                 CompletableFuture<AwaitResponse> wait = awaitAt(node, await.build(), calls);
                 waits.add(wait);

@@ -35,11 +35,12 @@ public final class QueueServices implements AutoCloseable {
         LeaseTokens tokens = new LeaseTokens(state.publicClusterId());
         SplitPartitions split = new SplitPartitions(node, log.appends(), gates);
         local = new LocalQueues(state, log.appends(), transactions, split, metrics, node.executor());
-        LocalLeases leases = new LocalLeases(local, tokens, metrics, node.executor(), node.timer());
+        SettlementRouter settlements = new SettlementRouter(state, local, tokens, node.forwarder(), node.executor());
+        LocalLeases leases = new LocalLeases(local, settlements, tokens, metrics, node.executor(), node.timer());
         LetterTopics letters = new LetterTopics(node, log);
         Redrive redrive = new Redrive(state, local, new DeadLetterReads(letters), node.forwarder());
         QueueRouter polls = new QueueRouter(state, leases, node.forwarder(), Timer.of(node.timer(), node.executor()));
-        SettlementRouter settlements = new SettlementRouter(state, local, tokens, node.forwarder());
+
         WindowNotices windows = new WindowNotices(state, node.forwarder());
         node.api().addInternal(new QueueNodeOperations(local, leases, split, log.appends(), windows).service());
         members = new QueueOperations(node, groups, polls, settlements, windows);

@@ -1,7 +1,9 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.queue.MemberCredit;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.LeaseSettlement;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the settlements of members to the leaders of the partitions, on this or another node. Any thread; does not block. */
@@ -31,8 +34,11 @@ final class SettlementRouter {
     private final LocalQueues local;
     private final LeaseTokens tokens;
     private final Forwarder forwarder;
+    private final Executor executor;
 
-    SettlementRouter(ClusterState state, LocalQueues local, LeaseTokens tokens, Forwarder forwarder) {
+    SettlementRouter(
+            ClusterState state, LocalQueues local, LeaseTokens tokens, Forwarder forwarder, Executor executor) {
+        this.executor = ThreadPools.untilStopped(executor);
         this.state = state;
         this.local = local;
         this.tokens = tokens;
@@ -114,6 +120,27 @@ final class SettlementRouter {
                 node -> GrpcFutures.map(
                         QueueNodeServiceGrpc.newFutureStub(node).settlePartition(request),
                         SettlePartitionResponse::getResultsList));
+    }
+
+    /** The credit of a member in a partition that this node leads; null if it can have none. */
+    @Nullable
+    MemberCredit credit(GroupRow group, int partition, int records) {
+        return records == 0 || !state.image().supports(FeatureLevel.SECOND)
+                ? null
+                : new MemberCredit(records, releases -> executor.execute(() -> release(group, partition, releases)));
+    }
+
+    private void release(GroupRow group, int partition, List<LeaseSettlement> releases) {
+        RequestContext context = RequestContext.ofNode(state.nodeId());
+        forwarder.runEach(
+                context,
+                releases,
+                some -> ByPartition.ask(
+                        some,
+                        one -> partition,
+                        (same, part) -> settle(context, group, partition, part, null),
+                        SettlementRouter::refused),
+                SettleResult::getError);
     }
 
     /** Releases records that were leased for a member that no longer waits. */

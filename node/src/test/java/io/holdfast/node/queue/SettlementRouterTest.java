@@ -29,7 +29,7 @@ class SettlementRouterTest {
     private final ClusterState state = new ClusterState("cluster a", 1);
     private final LeaseTokens tokens = new LeaseTokens("cluster a");
     private final SettlementRouter router =
-            new SettlementRouter(state, null, tokens, new Forwarder(state, null, null, null));
+            new SettlementRouter(state, null, tokens, new Forwarder(state, null, null, null), Runnable::run);
 
     /** Some are refused before they are sent, so the others have other positions on their way. */
     @Test

@@ -1,6 +1,7 @@
 package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.Candidate;
@@ -26,7 +27,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,14 +55,13 @@ public final class Feed {
     final String member;
     final FeedLeaders leaders;
     final FeedConsumers registered;
-    final Runnable wakeUp = this::wake;
+    final Runnable wakeUp;
     final FeedDispatcher dispatcher;
 
     private final ConsumerSelector<FeedConsumer> consumers = new ConsumerSelector<>();
     private final FeedExecutor serial;
     private final List<LeaderClient> leaderClients = new CopyOnWriteArrayList<>();
     private final Queue<Settling> settlings = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isWaking = new AtomicBoolean();
 
     private final AtomicInteger waitingAccepts = new AtomicInteger();
     private volatile boolean areSettlingsDue;
@@ -96,6 +95,7 @@ public final class Feed {
         this.member = member;
         this.leaders = leaders;
         this.serial = serial;
+        wakeUp = ThreadPools.coalescing(serial, this::proceed);
         registered = new FeedConsumers(member, consumers);
         dispatcher = new FeedDispatcher(consumers, wakeUp);
         updateSettings(groupSettings);
@@ -217,7 +217,7 @@ public final class Feed {
         int waiting = mayWait ? waitingAccepts.incrementAndGet() : ACCEPTS_WAITING_MAX;
         if (waiting >= ACCEPTS_WAITING_MAX) {
             areSettlingsDue = true;
-            wake();
+            wakeUp.run();
         } else if (waiting == 1) {
             serial.schedule(this::sendSettlings, ACCEPT_WAIT.toNanos());
         }
@@ -226,7 +226,7 @@ public final class Feed {
     /** The count can include an accept that is collected already. It must return to 0, or later accepts would set no timer. */
     private void sendSettlings() {
         if (waitingAccepts.get() > 0) {
-            areSettlingsDue = true;
+            collectSettlings(!areSettlingsDue);
             proceed();
         }
     }
@@ -245,19 +245,10 @@ public final class Feed {
 
     // ---- tasks
 
-    void wake() {
-        if (isWaking.compareAndSet(false, true)) {
-            serial.execute(() -> {
-                isWaking.set(false);
-                proceed();
-            });
-        }
-    }
-
     /** Makes the calls that are due. They leave together, so that they can share an entry. */
     void proceed() {
         if (areSettlingsDue || leaderClients.stream().anyMatch(LeaderClient::expectsEntry)) {
-            collectSettlings();
+            collectSettlings(false);
         }
         WakeUps.together(this::proceedInClients);
     }
@@ -281,11 +272,11 @@ public final class Feed {
         firstClient = partition + 1;
     }
 
-    private void collectSettlings() {
+    private void collectSettlings(boolean areDeferrable) {
         areSettlingsDue = false;
         waitingAccepts.set(0); // first, so that an accept which stays behind sets a timer
         for (Settling settling = settlings.poll(); settling != null; settling = settlings.poll()) {
-            settling.message().leaderClient.settlements().add(settling);
+            settling.message().leaderClient.settlements().add(settling, areDeferrable);
             if (settling.returns()) {
                 freeCredit(settling);
             }
@@ -331,7 +322,7 @@ public final class Feed {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(ok -> work.get());
         serial.execute(() -> {
-            collectSettlings();
+            collectSettlings(false);
             turn.complete(null);
             proceed();
         });

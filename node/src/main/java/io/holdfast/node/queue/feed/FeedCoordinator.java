@@ -9,6 +9,7 @@ import io.holdfast.consensus.queue.LeasedRecord;
 import io.holdfast.consensus.queue.MemberDemand;
 import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.consensus.queue.ReplicaQueues;
+import io.holdfast.consensus.queue.StandingCredit;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
 import io.holdfast.internal.v1.Attendance;
@@ -114,6 +115,9 @@ final class FeedCoordinator {
             }
             hadConsumers |= request.getConsumerLeft();
             CompletableFuture<?> noted = consumersChanged();
+            if (request.getConsumerLeft()) {
+                noted = CompletableFuture.allOf(noted, credit().revoke(groupId, feedState.member));
+            }
             CompletableFuture<Boolean> isReconciled = request.hasHeld()
                     ? reconcile(feedState, request.getHeld())
                     : CompletableFuture.completedFuture(feedState.isReconciled);
@@ -213,7 +217,8 @@ final class FeedCoordinator {
         }
         return request.getMode() == TakeMode.TAKE_MODE_GET
                 ? response.setRemaining(progress().getReady()).build()
-                : response.setHasMore(kept().hasReady(groupId)).build();
+                : response.setHasMore(kept().hasReady(groupId) || credit().hasRecordsFor(groupId, feedState.member))
+                        .build();
     }
 
     CompletableFuture<QueueCounts> counts(boolean isUse) {
@@ -398,6 +403,10 @@ final class FeedCoordinator {
         return replica.queues().coordinator().views().counts(groupId);
     }
 
+    private StandingCredit credit() {
+        return replica.queues().coordinator().credit();
+    }
+
     private NonExpiringLeases kept() {
         return replica.queues().coordinator().kept();
     }
@@ -426,6 +435,11 @@ final class FeedCoordinator {
         @Override
         public boolean mayTake(FeedState feedState) {
             return feedState == active || !isExclusive();
+        }
+
+        @Override
+        public boolean isLeasingTo(FeedState feedState) {
+            return credit().isLeasingTo(groupId, feedState.member);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.LeasedRecord;
+import io.holdfast.consensus.queue.MemberCredit;
 import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.internal.v1.TakeMode;
 import io.holdfast.internal.v1.TakeRequest;
@@ -45,6 +46,9 @@ final class FeedScheduler {
         /** Whether the feed may get records for its consumers. */
         boolean mayTake(FeedState feedState);
 
+        /** Whether records are leased to the feed already. It gets them even if another feed has the turn. */
+        boolean isLeasingTo(FeedState feedState);
+
         /** Whether a feed can be at a limit of its own. It must then not keep the others waiting. */
         boolean limitsMembers();
     }
@@ -86,10 +90,14 @@ final class FeedScheduler {
 
         AcquireTerms terms() {
             return new AcquireTerms(
-                    request.getRecordsMax(),
-                    request.getBytesMax(),
-                    NonExpiringLeases.LEASE_MS,
-                    request.getRecordBytesMax());
+                            request.getRecordsMax(),
+                            request.getBytesMax(),
+                            NonExpiringLeases.LEASE_MS,
+                            request.getRecordBytesMax())
+                    .withCredit(
+                            request.getMode() == TakeMode.TAKE_MODE_GET
+                                    ? null
+                                    : MemberCredit.reconciled(request.getRecordsMax()));
         }
     }
 
@@ -106,7 +114,9 @@ final class FeedScheduler {
         pendingTakes.add(pending);
         if (request.getMode() != TakeMode.TAKE_MODE_WAIT) {
             pending.isEnding = true;
-            if (request.getMode() == TakeMode.TAKE_MODE_GET || isAllowed(pending, topPriority())) {
+            if (request.getMode() == TakeMode.TAKE_MODE_GET
+                    || isAllowed(pending, topPriority())
+                    || source.isLeasingTo(feedState)) {
                 acquire(pending);
             } else {
                 answer(pending, List.of());
@@ -151,6 +161,8 @@ final class FeedScheduler {
                 if (!pending.isBusy) {
                     await(pending);
                 }
+            } else if (!pending.isBusy && source.isLeasingTo(pending.feedState)) {
+                acquire(pending);
             } else {
                 interrupt(pending);
             }

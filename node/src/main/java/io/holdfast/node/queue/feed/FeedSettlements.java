@@ -49,6 +49,7 @@ final class FeedSettlements {
         final List<Settling> settlings = new ArrayList<>();
         final CompletableFuture<Void> done = new CompletableFuture<>();
         boolean isSealed;
+        boolean isDeferrable = true;
     }
 
     /** @param returned runs when {@link #isReturning} has become false */
@@ -94,7 +95,8 @@ final class FeedSettlements {
         return ranges.stream().map(LeasedRange.Builder::build).toList();
     }
 
-    void add(Settling settling) {
+    /** @param isDeferrable whether the leader may wait for an append to write it */
+    void add(Settling settling, boolean isDeferrable) {
         if (isClosed || (settling.message().isFrozen() && !settling.returns())) {
             held.remove(settling.message());
             return;
@@ -105,11 +107,13 @@ final class FeedSettlements {
             batches.add(last);
         }
         last.settlings.add(settling);
+        last.isDeferrable &= isDeferrable;
         returning += settling.returns() ? 1 : 0;
     }
 
     /** Completes when the leader has applied all settlements that were added so far. */
     CompletableFuture<Void> applied() {
+        batches.forEach(batch -> batch.isDeferrable = false);
         return batches.isEmpty() ? CompletableFuture.completedFuture(null) : batches.getLast().done;
     }
 
@@ -121,7 +125,7 @@ final class FeedSettlements {
         isSending = true;
         batch.isSealed = true;
         batch.settlings.sort(Comparator.comparingLong(one -> one.message().offset)); // neighbours share an operation
-        SettlePartitionRequest.Builder request = empty.toBuilder();
+        SettlePartitionRequest.Builder request = empty.toBuilder().setDeferrable(batch.isDeferrable);
         batch.settlings.forEach(one -> request.addSettlements(one.settlement()));
         leaders.settle(request.build()).whenComplete((results, failure) -> {
             if (failure == null && results.stream().allMatch(FeedSettlements::isFinal)) {

@@ -263,7 +263,7 @@ final class LeaderClient {
         if (reserved.containsValue(0)) { // the consumer of another queue was faster
             FeedDispatcher.unreserve(reserved);
             granted.close();
-            feed.wake();
+            feed.wakeUp.run();
             return;
         }
         TakeRequest request = request(

@@ -140,6 +140,7 @@ final class Pusher {
                 .addAllPartitions(partitions)
                 .setMember(member)
                 .setRecordsMax(records)
+                .setCredit(records / partitions.size())
                 .setBytesMax(Math.min(reserved, PushBudget.ACQUIRE_BYTES))
                 .setRecordBytesMax(reserved)
                 .setLeaseMs(leaseMs() + SETTLE_MS)
@@ -174,7 +175,7 @@ final class Pusher {
         return Durations.toMillis(group.getConfig().getLease());
     }
 
-    /** Leases nothing, so an idle group needs no budget. */
+    /** Reads no records, so an idle group needs no budget. */
     private void await() {
         if (partitions.isEmpty() || !maySend()) {
             askAgain();
@@ -184,6 +185,8 @@ final class Pusher {
                 .setGroupId(group.getGroupId())
                 .addAllPartitions(partitions)
                 .setMember(member)
+                .setCredit(Math.max(0, rate.requests() - leased) / partitions.size())
+                .setLeaseMs(leaseMs() + SETTLE_MS)
                 .setWaitMs(AWAIT_MS)
                 .build());
         wait.whenCompleteAsync((ready, cancelled) -> askAgain(), parts.loop);

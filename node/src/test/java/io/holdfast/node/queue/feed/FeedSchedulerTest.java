@@ -27,6 +27,7 @@ class FeedSchedulerTest implements FeedScheduler.Source {
     private final FeedState b = new FeedState("b");
     private boolean limitsMembers;
     private boolean isLeasing;
+    private FeedState withUncollected;
 
     @Override
     public CompletableFuture<List<LeasedRecord>> acquire(String member, AcquireTerms terms, boolean early) {
@@ -51,6 +52,11 @@ class FeedSchedulerTest implements FeedScheduler.Source {
     @Override
     public boolean mayTake(FeedState feedState) {
         return true;
+    }
+
+    @Override
+    public boolean isLeasingTo(FeedState feedState) {
+        return feedState == withUncollected;
     }
 
     @Override
@@ -121,6 +127,16 @@ class FeedSchedulerTest implements FeedScheduler.Source {
         steps.pass(Duration.ofSeconds(1));
         steps.runAll();
         assertThat(waits).containsOnlyKeys("b");
+    }
+
+    @Test
+    void shouldLetAFeedCollectItsRecordsWhileAnotherHasTheTurn() {
+        await(a, 1, 10);
+        withUncollected = b;
+
+        assertThat(await(b, 0, 10)).isCompletedWithValue(ONE);
+        assertThat(take(b, TakeMode.TAKE_MODE_NOW, 0, 10)).isCompletedWithValue(ONE);
+        assertThat(waits).containsOnlyKeys("a");
     }
 
     @Test

@@ -4,12 +4,15 @@ import static io.holdfast.consensus.queue.TestQueues.GROUP;
 import static io.holdfast.consensus.queue.TestQueues.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.component.CommandQueue;
 import io.holdfast.consensus.queue.state.QueueState;
+import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueOrder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Records that are leased in the entry that appends them. */
-class EarlyLeasesTest {
+class StandingCreditTest {
     /** Settlements wait for appends for 3 ms. */
     private static final Duration LONGER_THAN_PATIENCE = Duration.ofMillis(4);
 
@@ -30,6 +33,164 @@ class EarlyLeasesTest {
     private final TestQueues queues = new TestQueues();
     private final FakePartition partition = queues.partition;
     private final QueueCoordinator coordinator = queues.coordinator;
+
+    private final List<LeaseSettlement> releasedAtLeader = new ArrayList<>();
+
+    private AcquireTerms credit(int records) {
+        return new AcquireTerms(records, 1000, 0, 1000).withCredit(new MemberCredit(records, releasedAtLeader::addAll));
+    }
+
+    private CompletableFuture<List<LeasedRecord>> take(int records) {
+        return coordinator.acquire(GROUP, "m", credit(records), true);
+    }
+
+    private void append(int records) {
+        partition.waiting.addAll(Collections.nCopies(records, ""));
+        partition.proposeWaiting();
+    }
+
+    private long leased() {
+        return partition.table.state(GROUP).runs().records(RunPhase.RUN_PHASE_LEASED);
+    }
+
+    @Test
+    void shouldNeedOneEntryForEachBatchWheneverTheMemberAsks() {
+        take(10).join();
+        append(1);
+        LeasedRecord last = take(10).join().get(0);
+        int before = partition.commands.size();
+        partition.slow = true;
+
+        for (int batch = 1; batch <= 30; batch++) {
+            CompletableFuture<List<LeasedRecord>> next =
+                    batch % 3 == 0 ? coordinator.whenReady(GROUP, "m", credit(10)) : null;
+            append(1);
+            next = batch % 3 == 1 ? coordinator.whenReady(GROUP, "m", credit(10)) : next;
+            partition.applyNext();
+            next = batch % 3 == 2 ? take(10) : next;
+
+            assertThat(next).isDone();
+            assertThat(offsets(next)).containsExactly((long) batch);
+            queues.settleLater(Outcome.OUTCOME_ACCEPT, last);
+            last = next.join().get(0);
+            queues.timer.advance(Duration.ofMillis(20));
+            assertThat(partition.proposed).isEmpty();
+        }
+
+        assertThat(partition.commands).hasSize(before + 30);
+        assertThat(leased()).isEqualTo(2);
+        partition.slow = false;
+        queues.timer.advance(CommandQueue.DEFERRAL_MAX);
+        assertThat(leased()).as("without a further append").isEqualTo(1);
+    }
+
+    @Test
+    void shouldServeWaitingMembersInTurn() {
+        take(10).join();
+        CompletableFuture<List<LeasedRecord>> first = coordinator.whenReady(GROUP, "m", credit(10));
+        CompletableFuture<List<LeasedRecord>> second = coordinator.whenReady(GROUP, "n", credit(10));
+
+        append(1);
+        coordinator.whenReady(GROUP, "m", credit(9));
+        append(1);
+
+        assertThat(offsets(first)).containsExactly(0L);
+        assertThat(offsets(second)).containsExactly(1L);
+    }
+
+    @Test
+    void shouldLeaseWithinTheCreditAndReleaseWhatIsNotCollected() {
+        take(3).join();
+        append(2);
+        append(2);
+        assertThat(leased()).isEqualTo(3);
+
+        queues.timer.advance(StandingCredit.ABSENCE_MAX.plusMillis(1));
+        coordinator.tick();
+
+        assertThat(leased()).isZero();
+        assertThat(queues.acquire("n", 9).join())
+                .extracting(LeasedRecord::delivered)
+                .containsExactly(1, 1, 1, 1);
+    }
+
+    @Test
+    void shouldHideNoRecordFromAMemberThatAsksOnce() {
+        take(3).join();
+        append(2);
+
+        assertThat(offsets(queues.acquire("n", 9))).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void shouldLeaseNothingToAMemberThatHasLeft() {
+        take(3).join();
+        append(1);
+
+        coordinator.credit().revoke(GROUP, "m").join();
+        append(1);
+
+        assertThat(leased()).isZero();
+    }
+
+    @Test
+    void shouldDeliverNothingOfAPausedGroup() {
+        take(3).join();
+        append(1);
+
+        queues.backlog.setPaused(true);
+
+        assertThat(take(3).join()).isEmpty();
+        assertThat(leased()).isZero();
+    }
+
+    @Test
+    void shouldKeepALargeRecordUntilTheMemberHasMemoryForIt() {
+        partition.valueBytes = offset -> 5000;
+        take(3).join();
+        append(1);
+
+        long needed = take(3).handle((records, failure) -> AcquireTerms.neededBytes(failure))
+                .join();
+
+        assertThat(leased()).isEqualTo(1);
+        assertThat(offsets(coordinator.acquire(
+                        GROUP,
+                        "m",
+                        new AcquireTerms(3, needed, 0, needed).withCredit(MemberCredit.reconciled(3)),
+                        true)))
+                .containsExactly(0L);
+    }
+
+    @Test
+    void shouldHaveTheNextLeaderReleaseUncollectedRecords() {
+        take(3).join();
+        partition.slow = true;
+        append(2);
+
+        partition.leads = false;
+        coordinator.follows(partition.notLeader());
+        partition.applyNext();
+
+        assertThat(releasedAtLeader)
+                .allMatch(LeaseSettlement::getUnseen)
+                .extracting(LeaseSettlement::getOffset)
+                .containsExactly(0L, 1L);
+        assertThat(take(3)).isCompletedExceptionally();
+    }
+
+    @Test
+    void shouldNeedNoEntryAndNoTickForAnIdleMember() {
+        take(3).join();
+        coordinator.tick();
+        int before = partition.commands.size();
+
+        take(3).join();
+        coordinator.whenReady(GROUP, "m", credit(3));
+
+        assertThat(partition.commands).hasSize(before);
+        assertThat(coordinator.isActive()).isFalse();
+    }
 
     @Test
     void shouldLeaseRecordsInTheEntryThatAppendsThemToWhoWaitsAlone() {
@@ -116,7 +277,9 @@ class EarlyLeasesTest {
         queues.acquire(1).join();
         queues.memberInFlightMax = 1;
         partition.slow = true;
-        CompletableFuture<Long> underWay = coordinator.operators().seek(GROUP, 0);
+        CompletableFuture<?> underWay = coordinator.change(table -> QueueCoordinator.operation(GROUP)
+                .setOpen(Dispatcher.open(queues.of(GROUP), 0))
+                .build());
         CompletableFuture<List<LeasedRecord>> first = queues.acquire(1);
         CompletableFuture<List<LeasedRecord>> second = queues.acquire(1);
         partition.waiting.addAll(List.of("", ""));
