@@ -23,10 +23,15 @@ final class DiskSpace implements DiskFacts {
 
     @Override
     public boolean isNearlyFull() {
+        return spareBytes() < 0;
+    }
+
+    /** How much the disk can take until it is nearly full; negative if it is. */
+    long spareBytes() {
         if (System.nanoTime() - lookedAt > LOOK_EVERY_NANOS) {
             look();
         }
-        return freeBytes < freeBytesMin;
+        return freeBytes - freeBytesMin;
     }
 
     @Override

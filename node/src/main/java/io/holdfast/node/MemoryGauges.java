@@ -4,6 +4,8 @@ import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryKind;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.node.request.UploadFiles;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
@@ -28,6 +30,14 @@ final class MemoryGauges {
                         budget,
                         MemoryShare::available),
                 shortages(budget)));
+    }
+
+    static void register(PrometheusRegistry registry, UploadFiles files) {
+        GaugeWithCallback.builder()
+                .name("holdfast_upload_files_bytes")
+                .help("Disk space that incomplete requests use")
+                .callback(gauge -> gauge.call((double) files.used()))
+                .register(registry);
     }
 
     private static GaugeSnapshot sizes(MemoryBudget budget) {

@@ -18,6 +18,7 @@ import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.InboundMemory;
+import io.holdfast.node.request.UploadFiles;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.node.server.NodeOperations;
@@ -98,8 +99,10 @@ final class NodeFoundation {
                 threads.senders,
                 config.copyBytesPerSecond(),
                 config.advertised().gateways());
+        UploadFiles uploads = new UploadFiles(data.resolve("uploads"), disk::spareBytes, threads.uploads);
+        MemoryGauges.register(figures, uploads);
         InboundMemory inbound =
-                InboundMemory.of(memory, config.limits().nodeBytesInFlightMax(), Timer.of(threads.timer));
+                InboundMemory.of(memory, config.limits().nodeBytesInFlightMax(), uploads, Timer.of(threads.timer));
         server = steps.started(
                 "api",
                 new ApiServer(

@@ -13,11 +13,14 @@ final class NodeThreads implements AutoCloseable {
     private static final int REQUEST_THREADS =
             Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
     private static final int BLOCKING_THREADS = 8;
+    private static final int UPLOAD_THREADS = 2;
     private static final int OPENER_THREADS = 16;
     private static final int STARTER_THREADS = 64;
 
     final ExecutorService requests = pool("request", REQUEST_THREADS);
     final ExecutorService blocking = pool("blocking", BLOCKING_THREADS);
+    /** Writes and reads the temporary files of uploads. */
+    final ExecutorService uploads = pool("upload", UPLOAD_THREADS);
     /** Copies the checkpoints of partitions. Hundreds of copies can wait, and must not delay other work. */
     final ExecutorService receivers = pool("receiver", BLOCKING_THREADS);
     /** Sends checkpoints. With one pool for both directions, two nodes that copy from each other could wait for each other forever. */
@@ -65,6 +68,7 @@ final class NodeThreads implements AutoCloseable {
         timer.shutdownNow();
         requests.shutdownNow();
         blocking.shutdownNow();
+        uploads.shutdownNow();
         receivers.shutdownNow();
         senders.shutdownNow();
         openers.shutdownNow();

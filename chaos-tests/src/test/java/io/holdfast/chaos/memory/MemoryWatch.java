@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks the health of the node, and keeps the values of its memory gauges. One thread. */
 final class MemoryWatch {
     private static final Pattern GAUGE =
             Pattern.compile("(?m)^holdfast_memory_used_bytes\\{.*share=\"(\\w+)\".*} (\\S+)$");
 
+    private static final Pattern FILES = Pattern.compile("(?m)^holdfast_(upload_files)_bytes (\\S+)$");
     /** These shares stay in use without clients. */
     private static final Pattern KEPT = Pattern.compile(".*_cache|.*_buffers|raft_index|state");
 
@@ -58,10 +60,11 @@ final class MemoryWatch {
 
     private Map<String, Long> read() {
         Map<String, Long> used = new TreeMap<>();
-        GAUGE.matcher(get("/metrics"))
-                .results()
+        String metrics = get("/metrics");
+        Stream.of(GAUGE, FILES)
+                .flatMap(gauges -> gauges.matcher(metrics).results())
                 .forEach(gauge -> used.put(gauge.group(1), (long) Double.parseDouble(gauge.group(2))));
-        assertThat(used).as("gauges").hasSameSizeAs(MemoryUse.values());
+        assertThat(used).as("gauges").hasSize(MemoryUse.values().length + 1);
         return used;
     }
 

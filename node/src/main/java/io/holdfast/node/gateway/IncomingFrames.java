@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UploadBuffer;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -37,7 +38,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
 
     private int receivedBytes;
     /** Not yet reported to the upload. */
-    private long arrivedBytes;
+    private boolean hasProgress;
     /** Of the request that arrives; 0 if not known yet. */
     private int length;
 
@@ -127,7 +128,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             more.release();
             return;
         }
-        arrivedBytes += more.readableBytes();
+        hasProgress |= more.isReadable();
         if (more == rest && bytes != null) {
             bytes.advance(more.readableBytes());
             rest = null;
@@ -156,9 +157,9 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             upload.pause(reserved == null && receiver.waitsForClient());
             return false;
         }
-        long arrived = arrivedBytes;
-        arrivedBytes = 0;
-        return upload.mayRead(arrived);
+        boolean mayRead = upload.mayRead(hasProgress);
+        hasProgress = false;
+        return mayRead;
     }
 
     private boolean readLength() {
@@ -207,7 +208,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
             if (receivedBytes >= length || !receiver.wantsMore()) {
                 return receivedBytes >= length;
             }
-            bytes = new UploadBuffer(upload, channel.alloc(), length);
+            bytes = upload.begin(channel.alloc(), length);
             if (upload.mayAllocateAhead(length)) {
                 bytes.allocateAll();
             }
@@ -218,7 +219,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
 
     private boolean reserve() {
         if (reserved == null || (receiver.isUrgent(length) && reserved.cancel(false))) {
-            reserved = receiver.reserve(length);
+            reserved = bytes == null ? receiver.reserve(length) : bytes.loadAfter(receiver.reserve(length));
             if (!reserved.isDone()) {
                 reserved.thenRunAsync(this::resume, channel.eventLoop());
             }
@@ -278,8 +279,8 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter {
 
     private void end() {
         hasEnded = true;
-        if (reserved != null && !reserved.cancel(false)) {
-            reserved.join().end();
+        if (reserved != null) {
+            RequestMemory.giveUp(reserved);
         }
         forgetRequest();
         releaseReceived();

@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UploadBuffer;
 import io.holdfast.node.request.UploadMemory;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.netty.buffer.ByteBuf;
@@ -22,8 +23,7 @@ final class PartialBodies {
     }
 
     PartialBody begin(int bytesMax) {
-        Body body =
-                new Body(new UploadBuffer(upload, connection.socket().channel().alloc(), bytesMax));
+        Body body = new Body(upload.begin(connection.socket().channel().alloc(), bytesMax));
         open.add(body);
         return body;
     }
@@ -55,7 +55,10 @@ final class PartialBodies {
 
         @Override
         public void finish(Consumer<byte[]> then) {
-            CompletableFuture<RequestMemory.Request> reserved = connection.reserve(buffer.size());
+            if (!open.contains(this)) {
+                return;
+            }
+            CompletableFuture<RequestMemory.Request> reserved = buffer.loadAfter(connection.reserve(buffer.size()));
             if (reserved.isDone()) {
                 pass(reserved.join(), then);
             } else {

@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.UploadBuffer;
 import io.holdfast.node.request.UploadMemory.Upload;
 import io.netty.buffer.ByteBuf;
 import java.util.Objects;
@@ -15,7 +16,7 @@ public final class RequestBody {
     private final Upload upload;
     private @Nullable UploadBuffer buffer;
     private @Nullable CompletableFuture<RequestMemory.Request> reserved;
-    private int arrivedBytes;
+    private boolean hasProgress;
 
     /** @param resume runs when {@link #mayRead} can have another result */
     public RequestBody(ClientSocket socket, Runnable resume) {
@@ -31,24 +32,27 @@ public final class RequestBody {
     public void add(ByteBuf bytes, int bytesMax) {
         if (bytes.isReadable()) {
             if (buffer == null) {
-                buffer = new UploadBuffer(upload, socket.channel().alloc(), bytesMax);
+                buffer = upload.begin(socket.channel().alloc(), bytesMax);
             }
-            arrivedBytes += bytes.readableBytes();
+            hasProgress = true;
             buffer.add(bytes, bytes.readableBytes());
         }
     }
 
     /** Whether there is memory to read on. */
     public boolean mayRead() {
-        int arrived = arrivedBytes;
-        arrivedBytes = 0;
-        return reserved != null || upload.mayRead(arrived);
+        boolean mayRead = reserved != null || upload.mayRead(hasProgress);
+        hasProgress = false;
+        return mayRead;
     }
 
     /** Passes the body on, as soon as the heap has room for it. */
     public void finish(Consumer<byte[]> then) {
         upload.pause(false);
         reserved = socket.reserve(size(), size() <= RequestMemory.SMALL_BYTES);
+        if (buffer != null) {
+            reserved = buffer.loadAfter(reserved);
+        }
         if (reserved.isDone()) {
             pass(then);
         } else {
@@ -72,8 +76,8 @@ public final class RequestBody {
     /** The request is answered or given up. */
     public void release() {
         releaseBuffer();
-        if (reserved != null && !reserved.cancel(false)) {
-            reserved.join().end();
+        if (reserved != null) {
+            RequestMemory.giveUp(reserved);
         }
         reserved = null;
     }

@@ -9,10 +9,10 @@ import io.holdfast.consensus.memory.MemoryUse;
 public record InboundMemory(
         ConnectionMemory connections, UploadMemory uploads, RequestMemory requests, MemoryShare grpcWindows) {
     /** @param requestBytesMax see {@link RequestMemory} */
-    public static InboundMemory of(MemoryBudget budget, long requestBytesMax, Timer timer) {
+    public static InboundMemory of(MemoryBudget budget, long requestBytesMax, UploadFiles files, Timer timer) {
         return new InboundMemory(
                 new ConnectionMemory(budget.share(MemoryUse.CONNECTIONS)),
-                new UploadMemory(budget.share(MemoryUse.UPLOADS), timer),
+                new UploadMemory(budget.share(MemoryUse.UPLOADS), files, timer),
                 new RequestMemory(budget.share(MemoryUse.REQUESTS), requestBytesMax, timer),
                 budget.share(MemoryUse.GRPC_WINDOWS));
     }

@@ -62,6 +62,13 @@ public final class RequestMemory {
         return poolFor(bytes).reserve(owner, bytes);
     }
 
+    /** Stops waiting for the memory, or ends it if it was granted. */
+    public static void giveUp(CompletableFuture<Request> reserved) {
+        if (!reserved.cancel(false)) {
+            reserved.join().end();
+        }
+    }
+
     /**
      * For a protocol that cannot wait.
      *

@@ -3,66 +3,65 @@ package io.holdfast.node.request;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.node.request.UploadMemory.Upload;
 import io.holdfast.v1.ErrorReason;
-import java.util.ArrayDeque;
+import io.netty.buffer.ByteBufAllocator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
- * Limits the memory for requests that have arrived in part, in all protocols, and ends those that make no progress.
- *
- * <p>All uploads are read up to a level of the share, which is lower for slow ones. Above it, an upload needs a turn, with which it can
- * finish. Prompt and slow uploads, and small and large ones, have separate turns. Any thread; this object's lock guards all uploads.
+ * Limits the memory for requests that have arrived in part, in all protocols. Above a level of the share, uploads spill to files, so none
+ * waits for another one. An upload is aborted only if its client is silent, or if the files have no room either. Any thread; this object's
+ * lock guards all uploads.
  */
 public final class UploadMemory {
-    private static final int SLOW_LEVEL_PERCENT = 35;
-    private static final int PROMPT_LEVEL_PERCENT = 45;
-    /** Up to here, waiting prompt uploads are read a few at a time. Only that shows which of them stay fast. */
-    private static final int TRIAL_LEVEL_PERCENT = 55;
-    /** Up to here a trial goes on, and an upload that proves slow gives up its turn and keeps its bytes. */
-    private static final int DEMOTION_LEVEL_PERCENT = 65;
-    /** The prompt uploads of an owner with less do not wait for those of others. */
-    private static final int MODEST_OWNER_PERCENT = 4;
-    /** For each of the four lanes. */
-    private static final int LANE_PERCENT = 9;
+    private static final int TICKS_PER_SECOND = 4;
+    static final Duration TICK = Duration.ofSeconds(1).dividedBy(TICKS_PER_SECOND);
+    private static final int SILENT_SECONDS_MAX = 30;
 
-    /** An upload needs no turn for so many bytes, unless the share is full. */
-    private static final int FREE_BYTES = 32 << 10;
+    /** The rest of the share is for small uploads, and for bytes on their way to and from files. */
+    private static final int LEVEL_PERCENT = 50;
+    /** Slow uploads spill earlier, so that the others seldom need the disk. */
+    private static final int SLOW_LEVEL_PERCENT = 25;
+    /** An upload keeps so many bytes in memory, unless the share is full. */
+    private static final int KEPT_BYTES = 32 << 10;
 
-    private static final int LARGE_BYTES = 2 << 20;
-    /** A slow upload that sent so much while it seemed prompt has more than its part. */
-    private static final int BURST_BYTES = 256 << 10;
-    /** About what an upload adds before it asks again. */
-    private static final int READ_BYTES = 64 << 10;
+    private static final int AHEAD_BYTES_MAX = 2 << 20;
+    /** While there is no room, one owner loses an eighth of its bytes in each tick. */
+    private static final int EVICTED_PART = 8;
 
     private final MemoryShare share;
+    private final UploadFiles files;
     private final Timer timer;
     private final OwnedBytes held;
     private final Set<Upload> active = new LinkedHashSet<>();
-    /** Each for small, then for large uploads. */
-    private final List<Lane> promptLanes = List.of(new Lane(), new Lane());
-
-    private final List<Lane> slowLanes = List.of(new Lane(), new Lane());
     private boolean isTicking;
-    private boolean hasRefused;
 
-    /** The connection or call that an upload arrives on. Its methods run under the lock, so they must only start a task. */
+    /** The connection or call that an upload arrives on. Its methods can run under the lock, so they must only start a task. */
     public interface Source {
         /** {@link Upload#mayRead} can have another result. */
         void resume();
 
-        /** The upload makes too little progress, and must be closed. */
+        /** The upload must be closed. */
         void abort(String why);
     }
 
-    public UploadMemory(MemoryShare share, Timer timer) {
+    private enum Awaited {
+        CLIENT,
+        ROOM,
+        NODE
+    }
+
+    public UploadMemory(MemoryShare share, UploadFiles files, Timer timer) {
         this.share = share;
+        this.files = files;
         this.timer = timer;
         this.held = new OwnedBytes(share);
     }
@@ -83,133 +82,59 @@ public final class UploadMemory {
         return new Upload(owners, source);
     }
 
-    private long percent(int percent) {
-        return held.capacity() * percent / 100;
-    }
-
-    private synchronized void tick() {
-        boolean isShort = hasRefused || anyWaits(promptLanes) || anyWaits(slowLanes);
-        hasRefused = false;
-        long expectedBytes = 0;
-        for (Upload upload : List.copyOf(active)) {
-            if (upload.awaitsClient) {
-                upload.checkProgress(isShort);
-            } else if (upload.waitsIn != null && upload.progress.isSlow() && upload.isBelowLevel(expectedBytes)) {
-                expectedBytes += READ_BYTES;
-                upload.stopWaiting();
-                upload.source.resume();
-            }
-        }
-        slowLanes.forEach(Lane::giveTurns);
-        promptLanes.forEach(Lane::giveTurns);
-        beginTrials();
-        if (isShort) {
-            share.askForMore();
-        }
-        isTicking = false;
-        keepTicking();
-    }
-
-    private static boolean anyWaits(List<Lane> lanes) {
-        return lanes.stream().anyMatch(lane -> !lane.waiting.isEmpty());
-    }
-
-    /** If the room does not suffice for all, it ends crawling uploads to make more. */
-    private void beginTrials() {
-        long room = percent(TRIAL_LEVEL_PERCENT) - held.used();
-        long neededBytes = 0;
-        for (Lane lane : promptLanes) {
-            for (Upload upload : List.copyOf(lane.waiting)) {
-                neededBytes += Math.min(upload.missingBytes(), LARGE_BYTES);
-                if (neededBytes <= room) {
-                    upload.isOnTrial = true;
-                    upload.stopWaiting();
-                    upload.source.resume();
-                }
-            }
-        }
-        if (neededBytes > 0) {
-            abortCrawling(neededBytes - room);
-        }
-    }
-
-    /** Only as far as they hold more than their part. Those first that got the most while they seemed prompt. */
-    private void abortCrawling(long bytes) {
-        List<Upload> crawling = active.stream()
-                .filter(upload -> (upload.awaitsClient || upload.waitsIn != null)
-                        && upload.turn == null
-                        && upload.progress.isCrawling())
-                .sorted(Comparator.comparingLong(upload -> -upload.progress.promptBytes()))
-                .toList();
-        long crawlingBytes =
-                crawling.stream().mapToLong(upload -> upload.heldBytes).sum();
-        long freed = 0;
-        for (Upload upload : crawling) {
-            long kept = percent(upload.hasBurst() ? LANE_PERCENT : SLOW_LEVEL_PERCENT);
-            if (freed < Math.min(bytes, crawlingBytes - kept)) {
-                freed += upload.heldBytes;
-                upload.abort(UploadProgress.TOO_SLOW);
-            }
-        }
-    }
-
     private void keepTicking() {
         if (!isTicking && !active.isEmpty()) {
             isTicking = true;
-            timer.schedule(this::tick, UploadProgress.TICK.toNanos());
+            timer.schedule(this::tick, TICK.toNanos());
         }
     }
 
-    /** The turns of one kind of upload. */
-    private final class Lane {
-        final Deque<Upload> waiting = new ArrayDeque<>();
-        long turnBytes;
-        boolean isNewestNext;
-
-        /** One that was fast until the end of its trial comes first. */
-        void enter(Upload upload) {
-            if (upload.isOnTrial && !upload.progress.isSlow()) {
-                waiting.addFirst(upload);
-            } else {
-                waiting.addLast(upload);
-            }
+    private synchronized void tick() {
+        isTicking = false;
+        keepTicking();
+        files.measureLater();
+        active.forEach(Upload::tick);
+        if (active.stream().anyMatch(upload -> upload.awaited == Awaited.ROOM)) {
+            share.askForMore();
+            evict();
         }
+    }
 
-        boolean hasRoomFor(Upload upload) {
-            return turnBytes == 0 || turnBytes + upload.missingBytes() <= percent(LANE_PERCENT);
-        }
-
-        /** To the oldest and the newest alternately. So none waits forever, and a new client does not wait for a thousand stalled ones. */
-        void giveTurns() {
-            while (!waiting.isEmpty() && hasRoomFor(isNewestNext ? waiting.getLast() : waiting.getFirst())) {
-                Upload next = isNewestNext ? waiting.removeLast() : waiting.removeFirst();
-                isNewestNext = !isNewestNext;
-                next.waitsIn = null;
-                next.beginTurn(this);
-                next.source.resume();
+    /** Aborts uploads of the owner who holds most, first those that have waited longest for their clients. */
+    private void evict() {
+        List<Upload> ofOwner = new ArrayList<>(Collections.max(
+                active.stream().collect(Collectors.groupingBy(one -> one.owner)).values(),
+                Comparator.comparingLong(UploadMemory::bytesOf)));
+        ofOwner.sort(Comparator.<Upload>comparingLong(one -> -one.clientTicks).thenComparingLong(Upload::bytes));
+        long missing = bytesOf(ofOwner) / EVICTED_PART;
+        for (Upload upload : ofOwner) {
+            if (missing > 0 && upload.bytes() > RequestMemory.SMALL_BYTES) {
+                missing -= upload.bytes();
+                upload.abort("the node has no memory or disk space for more incomplete requests");
             }
         }
     }
 
-    /** The incomplete requests of one connection or call. Only its thread calls. */
+    private static long bytesOf(List<Upload> uploads) {
+        return uploads.stream().mapToLong(Upload::bytes).sum();
+    }
+
+    /** The incomplete requests of one connection or call. Only its event loop calls the public methods. */
     public final class Upload {
         private final Supplier<MemoryOwner> owners;
         private final Source source;
+        private final List<UploadBuffer> requests = new ArrayList<>(2);
         private MemoryOwner owner;
-        private UploadProgress progress = new UploadProgress();
-        private int requests;
-        private long announcedBytes;
-        private long heldBytes;
-        private boolean awaitsClient;
-        /** Since it was last allowed to read. One that only trickles must not wait, or its progress would never be checked. */
-        private boolean hasGrown;
+        private Awaited awaited = Awaited.NODE;
+        private CompletableFuture<Void> spilled = CompletableFuture.completedFuture(null);
+        private long memoryBytes;
+        private long fileBytes;
+        private long ticks;
+        /** The ticks in which the node was ready to read. */
+        private long clientTicks;
 
-        private boolean isOnTrial;
+        private long silentTicks;
         private boolean wasPrompt;
-        private @Nullable Lane waitsIn;
-        private @Nullable Turn turn;
-
-        private record Turn(Lane lane, long bytes, long heldBefore, boolean isPrompt) {}
 
         private Upload(Supplier<MemoryOwner> owners, Source source) {
             this.owners = owners;
@@ -217,180 +142,131 @@ public final class UploadMemory {
             this.owner = owners.get();
         }
 
-        /** A request begins. With {@link #mayRead}, it must not become larger than announced. */
-        public void begin(long announced) {
+        /** Begins a request of at most this size. */
+        public UploadBuffer begin(ByteBufAllocator allocator, int bytesMax) {
+            UploadBuffer request = new UploadBuffer(this, files, allocator, bytesMax);
             synchronized (UploadMemory.this) {
-                announcedBytes += announced;
-                if (requests++ == 0) {
+                if (memoryBytes == 0) {
                     owner = owners.get();
-                    progress = new UploadProgress();
-                    isOnTrial = false;
-                    active.add(this);
-                    keepTicking();
                 }
+                requests.add(request);
+                active.add(this);
+                keepTicking();
             }
+            return request;
         }
 
         /** Whether to allocate a request before it arrives, which saves a copy: for a client that was prompt, while there is much room. */
         public boolean mayAllocateAhead(int bytes) {
-            return wasPrompt && bytes <= LARGE_BYTES && share.used() + bytes < share.guaranteedBytes() / 4;
+            return wasPrompt && bytes <= AHEAD_BYTES_MAX && share.used() + bytes < share.guaranteedBytes() / 4;
         }
 
-        public void add(long bytes) {
+        /** Whether a further request at the same time must be refused. */
+        public boolean isTooLarge() {
             synchronized (UploadMemory.this) {
-                heldBytes += bytes;
-                hasGrown |= bytes > 0;
-                held.add(owner, bytes);
+                return bytes() > share.bytesMax() / 2;
             }
         }
 
-        /** Whether a further request at the same time must be refused. A turn is meant for those that had begun. */
-        public boolean isTooLarge() {
-            return heldBytes > share.bytesMax() / 2 || share.used() > share.bytesMax();
+        /** Whether it has taken more than a second. */
+        public boolean isSlow() {
+            synchronized (UploadMemory.this) {
+                return ticks > TICKS_PER_SECOND;
+            }
         }
 
         /**
          * Whether to read on. If not, the upload waits for {@link Source#resume}.
          *
-         * @param arrivedBytes since the last call
+         * @param hasProgress whether bytes have arrived since the last call
          */
-        public boolean mayRead(long arrivedBytes) {
-            if (requests == 0) {
+        public boolean mayRead(boolean hasProgress) {
+            if (requests.isEmpty()) {
                 return true;
             }
             synchronized (UploadMemory.this) {
-                progress.add(arrivedBytes, size());
-                if (waitsIn == null && hasGrown && missingBytes() > 0 && !isBeingMeasured() && needsTurn()) {
-                    Lane lane = lane();
-                    if (lane.waiting.isEmpty() && lane.hasRoomFor(this)) {
-                        beginTurn(lane);
-                    } else {
-                        lane.enter(this);
-                        waitsIn = lane;
-                    }
+                if (hasProgress) {
+                    silentTicks = 0;
                 }
-                awaitsClient = waitsIn == null;
-                hasGrown &= !awaitsClient;
-                return awaitsClient;
+                if (!spilled.isDone()) {
+                    awaited = Awaited.NODE;
+                } else if (exceeds(isSlow() ? SLOW_LEVEL_PERCENT : LEVEL_PERCENT) && files.hasRoomFor(memoryBytes)) {
+                    awaited = Awaited.NODE;
+                    spilled = CompletableFuture.allOf(
+                            requests.stream().map(UploadBuffer::spill).toArray(CompletableFuture<?>[]::new));
+                    spilled.thenRun(source::resume);
+                } else {
+                    awaited = lacksRoom() ? Awaited.ROOM : Awaited.CLIENT;
+                }
+                return awaited == Awaited.CLIENT;
             }
         }
 
-        /** Like {@link #mayRead}, for a protocol that cannot wait and knows no size. It refuses a large or slow request instead. */
-        public boolean tryRead(long arrivedBytes) {
-            synchronized (UploadMemory.this) {
-                progress.add(arrivedBytes, size());
-                endTurn();
-                if (needsTurn() && lane().hasRoomFor(this)) {
-                    beginTurn(lane());
-                }
-                awaitsClient = !needsTurn() || (!hasBurst() && !progress.isSlow() && share.available() > 0);
-                hasRefused |= !awaitsClient;
-                return awaitsClient;
-            }
+        private boolean exceeds(int levelPercent) {
+            return memoryBytes > (share.available() > 0 ? KEPT_BYTES : RequestMemory.SMALL_BYTES)
+                    && !held.fits(owner, 0, held.capacity() * levelPercent / 100);
         }
 
-        /** The node stops reading until {@link #mayRead}. Only if the client is the cause, this time counts against its progress. */
+        /** The only upload may have any size, so that none is refused forever. */
+        private boolean lacksRoom() {
+            return exceeds(LEVEL_PERCENT) && !files.hasRoomFor(memoryBytes) && active.size() > 1;
+        }
+
+        /** The node stops reading until {@link #mayRead}. Only if the client is the cause, this time counts as silence. */
         public void pause(boolean isCausedByClient) {
-            if (requests > 0) {
+            if (!requests.isEmpty()) {
                 synchronized (UploadMemory.this) {
-                    awaitsClient = isCausedByClient;
-                    stopWaiting();
+                    awaited = isCausedByClient ? Awaited.CLIENT : Awaited.NODE;
                 }
             }
         }
 
-        /** A request is complete or given up. The arguments are those of {@link #begin}, and the sum of {@link #add}. */
-        public void end(long announced, long added) {
+        void countMemory(long bytes) {
             synchronized (UploadMemory.this) {
-                add(-added);
-                announcedBytes -= announced;
-                if (--requests == 0) {
+                memoryBytes += bytes;
+                held.add(owner, bytes);
+            }
+        }
+
+        void countFile(long bytes) {
+            synchronized (UploadMemory.this) {
+                fileBytes += bytes;
+                files.count(bytes);
+            }
+        }
+
+        private long bytes() {
+            return memoryBytes + fileBytes;
+        }
+
+        void end(UploadBuffer request) {
+            synchronized (UploadMemory.this) {
+                requests.remove(request);
+                if (requests.isEmpty()) {
                     active.remove(this);
-                    wasPrompt = !progress.isSlow();
-                    awaitsClient = false;
-                    stopWaiting();
-                }
-                Turn own = turn;
-                if (own != null && heldBytes <= own.heldBefore / 2) {
-                    endTurn();
-                    own.lane.giveTurns();
+                    wasPrompt = !isSlow();
+                    awaited = Awaited.NODE;
+                    ticks = 0;
+                    clientTicks = 0;
+                    silentTicks = 0;
                 }
             }
         }
 
-        private boolean hasBurst() {
-            return progress.promptBytes() >= BURST_BYTES;
-        }
-
-        private boolean isBeingMeasured() {
-            return hasBurst()
-                    && progress.isUndecided(size())
-                    && held.used() < percent(DEMOTION_LEVEL_PERCENT + LANE_PERCENT);
-        }
-
-        private long size() {
-            return Math.max(announcedBytes, heldBytes);
-        }
-
-        /** Without an announced size, as much again as it has. */
-        private long missingBytes() {
-            return announcedBytes == 0 ? heldBytes : announcedBytes - heldBytes;
-        }
-
-        private Lane lane() {
-            return (progress.isSlow() ? slowLanes : promptLanes).get(size() > LARGE_BYTES ? 1 : 0);
-        }
-
-        private boolean needsTurn() {
-            int freeBytes = share.available() > 0 ? FREE_BYTES : RequestMemory.SMALL_BYTES;
-            return turn == null && heldBytes > freeBytes && !isBelowLevel(0);
-        }
-
-        private boolean isBelowLevel(long moreBytes) {
-            if (progress.isSlow()) {
-                return held.fits(owner, moreBytes, percent(SLOW_LEVEL_PERCENT));
-            }
-            return (held.fits(owner, 0, percent(PROMPT_LEVEL_PERCENT))
-                            && lane().waiting.isEmpty())
-                    || (isOnTrial && held.used() < percent(DEMOTION_LEVEL_PERCENT))
-                    || (held.usedBy(owner) < percent(MODEST_OWNER_PERCENT) && share.available() > 0);
-        }
-
-        private void beginTurn(Lane lane) {
-            turn = new Turn(lane, missingBytes(), heldBytes, !progress.isSlow());
-            lane.turnBytes += missingBytes();
-        }
-
-        private void endTurn() {
-            if (turn != null) {
-                turn.lane.turnBytes -= turn.bytes;
-                turn = null;
-            }
-        }
-
-        private void stopWaiting() {
-            if (waitsIn != null) {
-                waitsIn.waiting.remove(this);
-                waitsIn = null;
-            }
-        }
-
-        private void checkProgress(boolean isShort) {
-            String fault = progress.tick(isShort);
-            if (fault != null) {
-                abort(fault);
-            } else if (turn != null && turn.isPrompt && progress.isSlow()) {
-                if (held.used() < percent(DEMOTION_LEVEL_PERCENT)) {
-                    endTurn();
-                } else if (progress.isCrawling() && !turn.lane.waiting.isEmpty()) {
-                    abort(UploadProgress.TOO_SLOW);
+        private void tick() {
+            ticks++;
+            if (awaited == Awaited.CLIENT) {
+                clientTicks++;
+                if (++silentTicks > SILENT_SECONDS_MAX * TICKS_PER_SECOND) {
+                    abort("no byte of an incomplete request has arrived for " + SILENT_SECONDS_MAX + " s");
                 }
+            } else if (awaited == Awaited.ROOM && !lacksRoom()) {
+                awaited = Awaited.NODE;
+                source.resume();
             }
         }
 
-        private void abort(String why) {
-            awaitsClient = false;
-            stopWaiting();
+        void abort(String why) {
             source.abort(why);
         }
     }

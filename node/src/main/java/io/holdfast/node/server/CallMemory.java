@@ -17,22 +17,19 @@ import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.MemoryOwner;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestMemory;
-import io.holdfast.node.request.UploadMemory;
-import io.holdfast.node.request.UploadMemory.Upload;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what a gRPC call uses of the {@link InboundMemory}, and refuses the call when there is no more. gRPC reports the bytes of a message
- * as they arrive, so a call is refused before its message is complete, or when a compressed message turns out to be too large. A call with
- * one request uses its memory until it ends. A stream gives the memory of a message back when its operation has taken the message:
- * operations limit what they keep.
+ * Counts what a gRPC call uses of the {@link InboundMemory}, and refuses the call when there is no more. {@link CallUpload} has a large
+ * message until it is complete. A call with one request uses its memory until it ends. A stream gives the memory of a message back when its
+ * operation has taken the message: operations limit what they keep.
  *
  * <p>Any thread: bytes arrive on the threads of connections, and the operation runs on others.
  */
-final class CallMemory extends ServerStreamTracer implements UploadMemory.Source {
+final class CallMemory extends ServerStreamTracer {
     private static final Context.Key<CallMemory> KEY = Context.key("memory");
 
     private static final Metadata.Key<String> ENCODING =
@@ -43,35 +40,34 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
 
     private final InboundMemory memory;
     private final int port;
-    private final Executor executor;
+    private final CallUpload upload;
     private final boolean isCompressed;
     private volatile MemoryOwner owner;
     private volatile @Nullable LimitedCall<?, ?> call;
 
     /** The messages that have arrived, and that the operation has not taken yet. Guarded by this object, like all that follows. */
     private final Deque<RequestMemory.Request> arrived = new ArrayDeque<>(2);
-    /** Null while the incomplete message is small. */
-    private @Nullable Upload upload;
+    /** Whether the last of them is still on its way from the upload to gRPC. */
+    private boolean isNextCounted;
 
     private @Nullable Account account;
-    private long incompleteBytes;
     private boolean isClosed;
 
-    private CallMemory(InboundMemory memory, int port, Executor executor, Metadata headers) {
+    private CallMemory(InboundMemory memory, int port, Metadata headers) {
         this.memory = memory;
         this.port = port;
-        this.executor = executor;
         String encoding = headers.get(ENCODING);
         isCompressed = encoding != null && !encoding.equals(NOT_COMPRESSED);
         owner = MemoryOwner.of(Principal.ANONYMOUS, port);
+        upload = GrpcUploads.open(this, memory.uploads());
     }
 
     /** Limits all calls of a server. */
-    static void limit(ServerBuilder<?> server, InboundMemory memory, int port, Executor executor) {
+    static void limit(ServerBuilder<?> server, InboundMemory memory, int port) {
         server.addStreamTracerFactory(new Factory() {
             @Override
             public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                return new CallMemory(memory, port, executor, headers);
+                return new CallMemory(memory, port, headers);
             }
         });
         server.intercept(new ServerInterceptor() {
@@ -125,28 +121,41 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
     }
 
     @Override
-    public void inboundWireSize(long bytes) {
-        count(() -> {
-            incompleteBytes += bytes;
-            if (upload != null) {
-                upload.add(bytes);
-            } else if (incompleteBytes > RequestMemory.SMALL_BYTES) {
-                upload = memory.uploads().open(() -> owner, this);
-                upload.begin(0);
-                upload.add(incompleteBytes);
-            }
-            if (upload != null && !upload.tryRead(bytes)) {
-                endUpload();
-                throw RequestMemory.overloaded("the node receives too many requests");
-            }
-        });
+    public void inboundMessage(int number) {
+        upload.prefixRead();
+    }
+
+    MemoryOwner owner() {
+        return owner;
+    }
+
+    /**
+     * Asks for the memory of a complete upload. Only a slow one waits for it, because its client would need long to repeat it.
+     *
+     * @throws Refusal OVERLOADED if other requests use the memory
+     */
+    CompletableFuture<RequestMemory.Request> reserve(int bytes, boolean isSlow) {
+        return isSlow
+                ? memory.requests().reserve(owner, bytes)
+                : CompletableFuture.completedFuture(memory.requests().take(owner, bytes));
+    }
+
+    synchronized void useForNextMessage(RequestMemory.Request reserved) {
+        if (isClosed) {
+            reserved.end();
+        } else {
+            arrived.add(reserved);
+            isNextCounted = true;
+        }
     }
 
     @Override
     public void inboundMessageRead(int number, long bytes, long decompressedBytes) {
         count(() -> {
-            endUpload();
-            arrived.add(memory.requests().take(owner, bytes));
+            if (!isNextCounted) {
+                arrived.add(memory.requests().take(owner, bytes));
+            }
+            isNextCounted = false;
         });
     }
 
@@ -175,28 +184,11 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
         }
     }
 
-    private void refuse(Refusal refusal) {
+    void refuse(Refusal refusal) {
         LimitedCall<?, ?> refused = call;
         if (refused != null) {
             refused.refuse(refusal);
         }
-    }
-
-    private void endUpload() {
-        if (upload != null) {
-            upload.end(0, incompleteBytes);
-            upload = null;
-        }
-        incompleteBytes = 0;
-    }
-
-    /** A call never waits for memory. */
-    @Override
-    public void resume() {}
-
-    @Override
-    public void abort(String why) {
-        executor.execute(() -> refuse(RequestMemory.overloaded(why)));
     }
 
     /** The operation of a stream has taken a message. */
@@ -209,7 +201,6 @@ final class CallMemory extends ServerStreamTracer implements UploadMemory.Source
     @Override
     public synchronized void streamClosed(Status status) {
         isClosed = true;
-        endUpload();
         arrived.forEach(RequestMemory.Request::end);
         if (account != null) {
             account.release(CALL_BYTES);

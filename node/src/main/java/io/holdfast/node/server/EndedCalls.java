@@ -20,7 +20,7 @@ final class EndedCalls implements InternalProtocolNegotiator.ProtocolNegotiator 
     private final int requestBytesMax;
     private final @Nullable MemoryShare windows;
 
-    /** @param windows for {@link UnreadBytes}; null if they have no limit */
+    /** @param windows for {@link UnreadBytes}; null if the port does not limit the memory of requests */
     EndedCalls(
             InternalProtocolNegotiator.ProtocolNegotiator negotiator,
             int requestBytesMax,
@@ -34,7 +34,7 @@ final class EndedCalls implements InternalProtocolNegotiator.ProtocolNegotiator 
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
         Http2Connection connection = grpc.connection();
         if (windows != null) {
-            UnreadBytes.limit(connection, windows);
+            UnreadBytes.limit(connection, new GrpcUploads(grpc), windows);
         }
         connection.addListener(new Http2ConnectionAdapter() {
             @Override

@@ -91,7 +91,7 @@ final class GrpcPort implements Closeable {
             builder.addTransportFilter(filter).addStreamTracerFactory(new StreamSinks());
         }
         if (memory != null) {
-            CallMemory.limit(builder, memory, port, executor);
+            CallMemory.limit(builder, memory, port);
         }
         server = builder.build();
         try {

@@ -24,19 +24,21 @@ final class UnreadBytes extends ChannelInboundHandlerAdapter {
 
     private final MemoryShare share;
     private final Http2Connection connection;
+    private final GrpcUploads uploads;
     private long counted;
     private long readSinceCount;
     private boolean isCheckDue;
     /** Whether it has had such bytes at each read since the last check. */
     private boolean isLasting;
 
-    private UnreadBytes(MemoryShare share, Http2Connection connection) {
+    private UnreadBytes(MemoryShare share, Http2Connection connection, GrpcUploads uploads) {
         this.share = share;
         this.connection = connection;
+        this.uploads = uploads;
     }
 
     /** Counts from the first call on. The handler is the first of the pipeline, so that its close does not wait for open calls. */
-    static void limit(Http2Connection connection, MemoryShare share) {
+    static void limit(Http2Connection connection, GrpcUploads uploads, MemoryShare share) {
         connection.addListener(new Http2ConnectionAdapter() {
             private boolean isAdded;
 
@@ -49,7 +51,7 @@ final class UnreadBytes extends ChannelInboundHandlerAdapter {
                             .flowController()
                             .channelHandlerContext()
                             .pipeline()
-                            .addFirst(new UnreadBytes(share, connection));
+                            .addFirst(new UnreadBytes(share, connection, uploads));
                 }
             }
         });
@@ -105,7 +107,7 @@ final class UnreadBytes extends ChannelInboundHandlerAdapter {
         try {
             connection.forEachActiveStream(stream -> {
                 if (stream.state().localSideOpen()) {
-                    sum[0] += connection.local().flowController().unconsumedBytes(stream);
+                    sum[0] += uploads.unreadBytes(stream);
                 }
                 return true;
             });

@@ -8,19 +8,29 @@ import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.request.TestInbound;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.TestResponses;
+import io.holdfast.storage.log.DurableDirectory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class IncomingFramesTest {
     private static final int MEMORY = 1600;
@@ -30,9 +40,15 @@ class IncomingFramesTest {
     private static final int UPLOADS = 16 << 20;
     private static final int PICTURE = 1 << 20;
     private static final int PIECE = 16 << 10;
+    /** An upload is the end of these bytes. */
+    private static final byte[] CONTENT = new byte[4 * PICTURE];
 
-    private final TestInbound inbound = new TestInbound(UPLOADS, MEMORY);
-    private final RequestMemory shared = inbound.memory.requests();
+    static {
+        new Random(1).nextBytes(CONTENT);
+    }
+
+    private TestInbound inbound;
+    private RequestMemory shared;
     private final List<Client> clients = new ArrayList<>();
 
     private final class Client implements IncomingFrames.Receiver {
@@ -62,8 +78,9 @@ class IncomingFramesTest {
         /** Sends up to so many bytes of the request, as far as they are read. A complete request is answered. */
         Client upload(int bytes) {
             for (int left = Math.min(bytes, unsent); left > 0 && isRead(); left -= PIECE) {
-                unsent -= Math.min(left, PIECE);
-                channel.writeInbound(Unpooled.wrappedBuffer(new byte[Math.min(left, PIECE)]));
+                int count = Math.min(left, PIECE);
+                unsent -= count;
+                channel.writeInbound(Unpooled.wrappedBuffer(CONTENT, CONTENT.length - unsent - count, count));
             }
             held.forEach(RequestMemory.Request::end);
             return this;
@@ -133,10 +150,18 @@ class IncomingFramesTest {
         }
     }
 
+    @BeforeEach
+    void createMemory(@TempDir Path data) {
+        inbound = new TestInbound(UPLOADS, MEMORY, data.resolve("uploads"));
+        shared = inbound.memory.requests();
+    }
+
     @AfterEach
     void shouldReleaseAllUploads() {
         clients.forEach(client -> client.channel.close());
         assertThat(inbound.memory.uploads().used()).isZero();
+        assertThat(inbound.files.used()).isZero();
+        assertThat(inbound.folder.toFile().list()).isNullOrEmpty();
     }
 
     private void passTime() {
@@ -223,23 +248,26 @@ class IncomingFramesTest {
 
     @Test
     void shouldFinishSlowUploadsThatExceedTheMemoryAndServePromptOnesMeanwhile() {
+        inbound.allowFiles(64 * PICTURE);
         List<Client> slow =
                 Stream.generate(() -> new Client().begin(PICTURE)).limit(40).toList();
 
-        for (int tick = 0; tick < 3_000; tick++) {
+        for (int tick = 0; tick < PICTURE / PIECE; tick++) {
             slow.forEach(client -> client.upload(PIECE));
             passTime();
             assertThat(inbound.used()).isLessThan(UPLOADS);
-            if (tick % 500 == 20) {
+            if (tick % 20 == 0) {
                 assertThat(new Client().begin(PICTURE).upload(PICTURE).requests).hasSize(1);
             }
         }
 
-        assertThat(slow).allMatch(client -> client.requests.size() == 1);
+        assertThat(slow)
+                .allMatch(
+                        client -> Arrays.equals(client.requests.get(0), 0, PICTURE, CONTENT, 3 * PICTURE, 4 * PICTURE));
     }
 
     @Test
-    void shouldEndUploadsThatOnlyTrickleWhileOthersWait() {
+    void shouldEndUploadsThatOnlyTrickleWhileOthersWaitAndTheDiskIsFull() {
         List<Client> trickling =
                 Stream.generate(() -> new Client().begin(PICTURE)).limit(60).toList();
         Client prompt = new Client().begin(PICTURE);
@@ -256,11 +284,32 @@ class IncomingFramesTest {
             trickling.forEach(client -> client.upload(1));
             passTime();
         }
-        assertThat(trickling.get(0).failure).hasMessageContaining("others need its memory");
+        assertThat(trickling.get(0).failure).hasMessageContaining("no memory or disk space");
+    }
+
+    @Test
+    void shouldEndTheSlowestUploadsWhenTheFilesReachTheirLimit() {
+        inbound.allowFiles(16 * PICTURE);
+        for (int i = 0; i < 80; i++) {
+            new Client().begin(PICTURE).upload(PICTURE / 2);
+            passTime();
+            assertThat(inbound.files.used()).isLessThanOrEqualTo(16 * PICTURE);
+        }
+
+        Client prompt = new Client().begin(4 * PICTURE);
+        for (int tick = 0; tick < 10; tick++) {
+            prompt.upload(4 * PICTURE);
+            passTime();
+        }
+
+        assertThat(prompt.requests).hasSize(1);
+        assertThat(clients.get(0).failure).hasMessageContaining("no memory or disk space");
+        assertThat(clients.get(79).failure).isNull();
     }
 
     @Test
     void shouldServeAPromptUploadAmongBurstsThatReconnect() {
+        inbound.allowFiles(64 * PICTURE);
         int large = 4 * PICTURE;
         List<Client> bursts = new ArrayList<>();
         Stream.generate(() -> new Client().begin(large)).limit(80).forEach(bursts::add);
@@ -278,6 +327,70 @@ class IncomingFramesTest {
         }
 
         assertThat(prompt.requests).hasSize(1);
+    }
+
+    @Test
+    void shouldEndNoUploadThatMakesProgress() {
+        List<Client> bursts = beginMoreThanFit();
+
+        for (int tick = 0; tick < 400; tick++) {
+            bursts.forEach(client -> client.upload(1));
+            passTime();
+        }
+
+        assertThat(bursts).allMatch(Client::isRead);
+    }
+
+    @Test
+    void shouldStopReadingWhileTheDiskStalls() {
+        inbound.allowFiles(64 * PICTURE);
+        Queue<Runnable> writes = new ArrayDeque<>();
+        inbound.disk = writes::add;
+        List<Client> bursts = beginMoreThanFit();
+
+        inbound.pass(Duration.ofMinutes(1));
+        assertThat(inbound.used()).isLessThan(UPLOADS / 2);
+        assertThat(new Client().begin(PIECE).upload(PIECE).requests).hasSize(1);
+        bursts.get(38).channel.close();
+        inbound.disk = Runnable::run;
+        writes.forEach(Runnable::run);
+        passTime();
+
+        assertThat(bursts.get(39).upload(PICTURE).requests).hasSize(1);
+    }
+
+    @Test
+    void shouldEndAnUploadWhoseFileCannotBeWritten() throws IOException {
+        Files.createFile(inbound.folder);
+
+        assertThat(beginMoreThanFit().get(39).failure).hasMessageContaining("cannot store");
+    }
+
+    @Test
+    void shouldEndAnUploadWhoseFileIsLost() throws IOException {
+        Client client = beginMoreThanFit().get(39);
+        DurableDirectory.deleteTree(inbound.folder);
+
+        assertThat(client.upload(PICTURE).failure).hasMessageContaining("cannot store");
+        assertThat(client.requests).isEmpty();
+        assertThat(shared.used()).isZero();
+    }
+
+    @Test
+    void shouldFreeASpilledRequestWhoseClientLeavesWhileItWaits() {
+        Runnable release = inbound.exhaustRequests();
+
+        beginMoreThanFit().get(39).upload(PICTURE).channel.close();
+        release.run();
+
+        assertThat(shared.used()).isZero();
+    }
+
+    private List<Client> beginMoreThanFit() {
+        inbound.allowFiles(64 * PICTURE);
+        return Stream.generate(() -> new Client().begin(PICTURE).upload(PICTURE / 2))
+                .limit(40)
+                .toList();
     }
 
     @Test
@@ -319,6 +432,7 @@ class IncomingFramesTest {
 
     @Test
     void shouldKeepACrawlingUploadWhilePromptOnesFillTheMemory() {
+        inbound.allowFiles(64 * PICTURE);
         Client crawling = new Client().begin(PICTURE).upload(PICTURE / 2);
         List<Client> prompt = new ArrayList<>();
 

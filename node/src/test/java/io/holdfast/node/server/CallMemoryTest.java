@@ -4,29 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.GrpcDialect;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.request.RequestStream;
+import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.request.TestInbound;
-import io.holdfast.node.request.UploadMemory;
-import io.holdfast.node.request.UploadMemory.Upload;
+import io.holdfast.node.request.UploadBuffer;
 import io.holdfast.node.response.TestResponses;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.BackupServiceGrpc.BackupServiceFutureStub;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RestoreBatchesResponse;
+import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -37,6 +51,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A client sends more large requests than the node has memory for. */
 class CallMemoryTest {
@@ -44,18 +59,29 @@ class CallMemoryTest {
     private static final int THREADS = 4;
     private static final int REQUEST_BYTES = 1 << 20;
     private static final int MEMORY = 8 * REQUEST_BYTES;
+    private static final MethodDescriptor.Marshaller<BytesValue> BYTES =
+            ProtoUtils.marshaller(BytesValue.getDefaultInstance());
+    private static final MethodDescriptor<BytesValue, BytesValue> ECHO = MethodDescriptor.newBuilder(BYTES, BYTES)
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .setFullMethodName("test/echo")
+            .build();
 
-    private final TestInbound inbound = new TestInbound(2 * MEMORY, MEMORY);
-    private final RequestMemory memory = inbound.memory.requests();
+    private TestInbound inbound;
+    private RequestMemory memory;
     private final ExecutorService executor = Executors.newFixedThreadPool(THREADS);
     /** The responses that the test owes. */
     private final BlockingQueue<CompletableFuture<RestoreBatchesResponse>> pending = new LinkedBlockingQueue<>();
 
+    private UploadBuffer other;
     private ApiServer server;
     private ManagedChannel channel;
 
     @BeforeEach
-    void start() throws IOException {
+    void start(@TempDir Path data) throws IOException {
+        inbound = new TestInbound(2 * MEMORY, MEMORY, data.resolve("uploads"));
+        inbound.allowFiles(1 << 30);
+        inbound.disk = executor;
+        memory = inbound.memory.requests();
         NodeConfig config = ConfigSource.load(
                 null,
                 Map.of(),
@@ -70,6 +96,11 @@ class CallMemoryTest {
                     return response;
                 })
                 .build());
+        server.addForeign(
+                ApiService.of(new ServiceDescriptor("test", ECHO))
+                        .streaming(ECHO, CallMemoryTest::echo)
+                        .build(),
+                GrpcDialect.OWN);
         server.started();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", config.apiPort())
                 .usePlaintext()
@@ -80,7 +111,10 @@ class CallMemoryTest {
     void stop() {
         channel.shutdownNow();
         server.close();
-        executor.shutdownNow();
+        MoreExecutors.shutdownAndAwaitTermination(executor, Duration.ofMinutes(1));
+        if (other != null) {
+            other.release();
+        }
     }
 
     private static int free() throws IOException {
@@ -103,10 +137,8 @@ class CallMemoryTest {
     /** A channel ends only after it has sent all its data. */
     @Test
     void shouldLetAClientFinishARefusedRequestThatExceedsTheWindow() throws Exception {
-        Upload other = inbound.memory.uploads().open(() -> TestInbound.OTHER_PORT, null);
-        other.begin(0);
-        other.add(2 * MEMORY);
-        assertThat(other.tryRead(2 * MEMORY)).isTrue();
+        fillUploads();
+        Files.createFile(inbound.folder);
         RestoreBatchesRequest request = RestoreBatchesRequest.newBuilder()
                 .addBatches(ByteString.copyFrom(new byte[11 << 20]))
                 .build();
@@ -120,15 +152,80 @@ class CallMemoryTest {
     }
 
     @Test
-    void shouldAcceptASmallRequestWhileUploadsHaveAllTurns() {
-        UploadMemory uploads = inbound.memory.uploads();
-        for (int bytes : new int[] {MEMORY, 2 * REQUEST_BYTES, 100_000}) {
-            Upload upload = uploads.open(() -> TestInbound.OTHER_PORT, null);
-            upload.begin(0);
-            upload.add(bytes);
-
-            assertThat(upload.tryRead(bytes)).isTrue();
+    void shouldPassMessagesOfAllSizesInOrderWhileOtherUploadsHaveTheMemory() throws Exception {
+        fillUploads();
+        Random random = new Random(1);
+        List<BytesValue> sent = new ArrayList<>();
+        for (int size : new int[] {0, 1, 5_000, 17 << 20, 4_000, 16_380, 0, 70_000, 2}) {
+            byte[] bytes = new byte[size];
+            random.nextBytes(bytes);
+            sent.add(BytesValue.of(ByteString.copyFrom(bytes)));
         }
+        var call = ClientCalls.blockingBidiStreamingCall(
+                channel,
+                ECHO,
+                CallOptions.DEFAULT
+                        .withMaxInboundMessageSize(Integer.MAX_VALUE)
+                        .withOnReadyThreshold(Integer.MAX_VALUE)
+                        .withDeadlineAfter(2, TimeUnit.MINUTES));
+
+        for (BytesValue message : sent) {
+            call.write(message);
+        }
+        call.halfClose();
+
+        for (BytesValue message : sent) {
+            assertThat(message.equals(call.read())).isTrue();
+        }
+        assertThat(call.read()).isNull();
+        assertThat(inbound.folder).exists();
+    }
+
+    @Test
+    void shouldStopReadingWhileTheDiskStallsAndLetASlowUploadWaitForTheHeap() throws Exception {
+        fillUploads();
+        BlockingQueue<Runnable> diskWork = new LinkedBlockingQueue<>();
+        inbound.disk = diskWork::add;
+        Runnable release = inbound.exhaustRequests();
+        var call = BackupServiceGrpc.newFutureStub(channel)
+                .restoreBatches(RestoreBatchesRequest.newBuilder()
+                        .addBatches(ByteString.copyFrom(new byte[REQUEST_BYTES]))
+                        .build());
+
+        Runnable write = diskWork.poll(2, TimeUnit.MINUTES);
+        inbound.pass(Duration.ofMinutes(1));
+        assertThat(inbound.memory.uploads().used()).isLessThan(MEMORY + 100_000);
+        inbound.disk = executor;
+        write.run();
+        while (!call.isDone() && inbound.files.used() + inbound.memory.uploads().used() < MEMORY + REQUEST_BYTES) {
+            Thread.sleep(5);
+        }
+        release.run();
+
+        pending.poll(2, TimeUnit.MINUTES).complete(RestoreBatchesResponse.getDefaultInstance());
+        assertThat(call.get()).isNotNull();
+    }
+
+    private void fillUploads() {
+        other = inbound.memory
+                .uploads()
+                .open(() -> TestInbound.OTHER_PORT, null)
+                .begin(ByteBufAllocator.DEFAULT, MEMORY);
+        other.allocateAll();
+    }
+
+    private static RequestStream<BytesValue> echo(RequestContext context, ResponseStream<BytesValue> responses) {
+        return new RequestStream<>() {
+            @Override
+            public void receive(BytesValue message) {
+                responses.send(message);
+            }
+
+            @Override
+            public void halfClose() {
+                responses.end();
+            }
+        };
     }
 
     /** A call reads nothing until it has a thread. */
