@@ -56,6 +56,11 @@ public final class NodeArchive {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
+    /** The jars, or the whole class path if the modules are folders, as in an IDE. */
+    static String nodeClassPath() {
+        return jars().contains("holdfast-cli") ? jars() : classPath();
+    }
+
     /** The command line of {@code holdfast} in a new JVM, without arguments. */
     public static List<String> holdfast() {
         return List.of(
@@ -66,7 +71,7 @@ public final class NodeArchive {
                 "-Dlogback.configurationFile=holdfast-logback.xml",
                 "-Dholdfast.log=ERROR",
                 "-cp",
-                jars(),
+                nodeClassPath(),
                 "io.holdfast.cli.Main");
     }
 

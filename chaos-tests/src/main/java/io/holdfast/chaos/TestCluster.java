@@ -59,7 +59,7 @@ public final class TestCluster extends RunningCluster {
                 NODE_JVM.isBlank() ? List.of() : List.of(NODE_JVM.trim().split("\\s+")));
         jvm.addAll(NodeArchive.options());
         jvm.addAll(jvmOptions);
-        started.cluster.setClassPath(NodeArchive.jars());
+        started.cluster.setClassPath(NodeArchive.nodeClassPath());
         started.cluster.setMoreJvmOptions(jvm);
         started.cluster.nodes().forEach(node -> node.setLauncher(List.of(), environment));
         boolean up = false;
