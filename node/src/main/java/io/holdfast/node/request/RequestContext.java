@@ -13,34 +13,36 @@ import java.util.function.Function;
  * What an operation knows about its request besides the request itself. The protocol that receives the request creates the context, and
  * every step passes it on. Immutable.
  *
- * @param caller sender of the request, as authenticated by the first node that received it
- * @param from address of the client, for operators; empty if the request does not come from a client
  * @param callerDeadlineNanos when the caller stops waiting, in {@link System#nanoTime}
- * @param isForwarded whether another node has forwarded the request because this one leads the partition. It is not forwarded again
- * @param isCounted whether a gateway has applied the limits of the user and of its memory to the whole request, of which this is a part
  * @param cancelled completes if the caller stops waiting before it has its response
  * @param audited permissions for which the audit log already has this request as permitted
  * @param acceptsAnyReplica whether the request only reads, and accepts what a node knows without a leader: see {@link AnyReplica}
  * @param allowance the memory for the records of the response
- * @param connection counts what the request keeps in the heap while it is open, such as subscriptions
  */
 public record RequestContext(
-        Caller caller,
-        String from,
+        Origin origin,
         long callerDeadlineNanos,
-        boolean isForwarded,
-        boolean isCounted,
         CompletableFuture<Void> cancelled,
         List<Need> audited,
         boolean acceptsAnyReplica,
-        ReadAllowance allowance,
-        ConnectionMemory.Account connection) {
-
+        ReadAllowance allowance) {
     /** Used if a caller sets no deadline. */
     public static final Duration DEADLINE_DEFAULT = Duration.ofMinutes(1);
 
     /** Longest time for which a request is retried, even if its caller waits longer. */
     private static final Duration RETRIES_MAX = Duration.ofSeconds(10);
+
+    /**
+     * Where the request comes from. No step changes it.
+     *
+     * @param caller sender of the request, as authenticated by the first node that received it
+     * @param from address of the client, for operators; empty if the request does not come from a client
+     * @param isForwarded whether another node has forwarded the request because this one leads the partition. It is not forwarded again
+     * @param isCounted whether a gateway has applied the limits of the user and of its memory to the whole request, of which this is a part
+     * @param connection counts what the request keeps in the heap while it is open, such as subscriptions
+     */
+    record Origin(
+            Caller caller, String from, boolean isForwarded, boolean isCounted, ConnectionMemory.Account connection) {}
 
     /** The context of a request that has not arrived on the connection of a client. */
     public RequestContext(
@@ -63,16 +65,12 @@ public record RequestContext(
             CompletableFuture<Void> cancelled,
             ConnectionMemory.Account connection) {
         this(
-                caller,
-                from,
+                new Origin(caller, from, isForwarded, isCounted, connection),
                 callerDeadlineNanos,
-                isForwarded,
-                isCounted,
                 cancelled,
                 List.of(),
                 false,
-                MemoryGrant.UNLIMITED,
-                connection);
+                MemoryGrant.UNLIMITED);
     }
 
     /** The context of a request that a node makes on its own behalf. */
@@ -86,38 +84,39 @@ public record RequestContext(
                 new CompletableFuture<>());
     }
 
+    public Caller caller() {
+        return origin.caller;
+    }
+
+    public String from() {
+        return origin.from;
+    }
+
+    public boolean isForwarded() {
+        return origin.isForwarded;
+    }
+
+    public boolean isCounted() {
+        return origin.isCounted;
+    }
+
+    public ConnectionMemory.Account connection() {
+        return origin.connection;
+    }
+
     public Principal principal() {
-        return caller.principal();
+        return caller().principal();
     }
 
     /** The same context for a part of the work that can end earlier, such as a stream that is closed. */
     public RequestContext until(CompletableFuture<Void> end) {
-        return new RequestContext(
-                caller,
-                from,
-                callerDeadlineNanos,
-                isForwarded,
-                isCounted,
-                end,
-                audited,
-                acceptsAnyReplica,
-                allowance,
-                connection);
+        return new RequestContext(origin, callerDeadlineNanos, end, audited, acceptsAnyReplica, allowance);
     }
 
     /** The same context with another deadline, which begins now. For one request of a stream. */
     public RequestContext withDeadline(Duration left) {
         return new RequestContext(
-                caller,
-                from,
-                System.nanoTime() + left.toNanos(),
-                isForwarded,
-                isCounted,
-                cancelled,
-                audited,
-                acceptsAnyReplica,
-                allowance,
-                connection);
+                origin, System.nanoTime() + left.toNanos(), cancelled, audited, acceptsAnyReplica, allowance);
     }
 
     /** The same context with the default deadline from now on, for a request that may have taken long to arrive. */
@@ -127,31 +126,11 @@ public record RequestContext(
 
     /** The same context for the further steps of a request that is in the audit log, so that they add no second line. */
     public RequestContext auditedFor(List<Need> needs) {
-        return new RequestContext(
-                caller,
-                from,
-                callerDeadlineNanos,
-                isForwarded,
-                isCounted,
-                cancelled,
-                needs,
-                acceptsAnyReplica,
-                allowance,
-                connection);
+        return new RequestContext(origin, callerDeadlineNanos, cancelled, needs, acceptsAnyReplica, allowance);
     }
 
     public RequestContext withAllowance(ReadAllowance other) {
-        return new RequestContext(
-                caller,
-                from,
-                callerDeadlineNanos,
-                isForwarded,
-                isCounted,
-                cancelled,
-                audited,
-                acceptsAnyReplica,
-                other,
-                connection);
+        return new RequestContext(origin, callerDeadlineNanos, cancelled, audited, acceptsAnyReplica, other);
     }
 
     /** Runs a read as {@link ReadAllowance#read} does. It waits for memory as long as the caller waits. */
@@ -162,17 +141,7 @@ public record RequestContext(
     public RequestContext withAnyReplica(boolean accepts) {
         return accepts == acceptsAnyReplica
                 ? this
-                : new RequestContext(
-                        caller,
-                        from,
-                        callerDeadlineNanos,
-                        isForwarded,
-                        isCounted,
-                        cancelled,
-                        audited,
-                        accepts,
-                        allowance,
-                        connection);
+                : new RequestContext(origin, callerDeadlineNanos, cancelled, audited, accepts, allowance);
     }
 
     /**
