@@ -12,6 +12,7 @@ import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueDeclaration;
+import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.RecordHeader;
 import io.nats.client.impl.Headers;
@@ -199,6 +200,29 @@ class SharedNamespaceIT extends TenantConnections {
     }
 
     @Test
+    void shouldShowNoUserIdFromATopicThatIsNoQueue() throws Exception {
+        String topic = ann + "-log";
+        client.topics().create(topic, 1, 1);
+        client.queueGroups().create(topic, "g", QueueGroupConfig.builder().build());
+        client.security().grant(List.of(new Permission(ann, Action.CONSUME, ResourceType.GROUP, "g")));
+
+        produceWithUserIdOfBob(topic);
+
+        StompWire subscriber = stomp(ann, "/");
+        subscriber.write("SUBSCRIBE", "", "id:1", "destination:/amq/queue/" + topic + "\\c\\cg");
+        assertThat(subscriber.next().headers()).containsKey("message-id").doesNotContainKey("user-id");
+    }
+
+    private void produceWithUserIdOfBob(String topic) {
+        List<RecordHeader> headers = List.of(new RecordHeader("amqp-user-id", bob.getBytes(UTF_8)));
+        try (HoldfastClient own = connect(ann);
+                var producer = own.newProducer()) {
+            producer.send(new ProducerRecord(topic, null, null, new byte[0], headers, System.currentTimeMillis()))
+                    .join();
+        }
+    }
+
+    @Test
     void shouldShowOnlyACheckedUserId() throws Exception {
         String queue = ann + "-q";
         StompWire subscriber = stomp(ann, "/");
@@ -208,17 +232,7 @@ class SharedNamespaceIT extends TenantConnections {
 
         publish(own, "", queue, Map.of("user-id", bob, "user-id ", bob), "");
         nats(ann).publish(ann + ".a", new Headers().add("amqp-user-id", bob), new byte[0]);
-        try (HoldfastClient user = connect(ann);
-                var producer = user.newProducer()) {
-            producer.send(new ProducerRecord(
-                            queue,
-                            null,
-                            null,
-                            new byte[0],
-                            List.of(new RecordHeader("amqp-user-id", bob.getBytes(UTF_8))),
-                            System.currentTimeMillis()))
-                    .join();
-        }
+        produceWithUserIdOfBob(queue);
 
         for (int i = 0; i < 3; i++) {
             assertThat(subscriber.next().headers()).doesNotContainKeys("user-id", "user-id ");

@@ -61,7 +61,7 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
 
     @Override
     public CompletableFuture<?> receive(List<HeldMessage> messages) {
-        List<HeldMessage> passed = held.hold(messages, timeout);
+        List<HeldMessage> passed = held.hold(messages, timeout, source.hidesUserId());
         return passed.isEmpty() ? CompletableFuture.completedFuture(null) : gateway.receive(passed);
     }
 

@@ -123,8 +123,10 @@ final class ChannelConsumers implements OpenCall {
     }
 
     private CompletableFuture<Optional<GetResult>> hold(GetResult got, SourceQueue source) {
-        List<HeldMessage> passed =
-                held.hold(List.of(got.message()), new HeldMessages.Timeout(source.timeoutNanos(), () -> {}));
+        List<HeldMessage> passed = held.hold(
+                List.of(got.message()),
+                new HeldMessages.Timeout(source.timeoutNanos(), () -> {}),
+                source.hidesUserId());
         return charge(passed)
                 .thenApply(ok -> passed.stream()
                         .findFirst()
@@ -139,7 +141,8 @@ final class ChannelConsumers implements OpenCall {
                     if (queue.hasTemporary()) {
                         usesTemporary = true;
                     }
-                    return SourceQueue.of(all.node.state().image(), queue);
+                    return SourceQueue.of(
+                            all.node.state().image(), queue, all.node.access().isEnforced());
                 });
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.channel;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.queue.feed.Feed;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
@@ -45,16 +46,19 @@ final class HeldMessages {
         final HeldMessage inQueue;
         final Timeout timeout;
         final long sinceNanos;
+        final boolean hidesUserId;
 
-        Held(HeldMessage inQueue, Timeout timeout, long sinceNanos) {
+        Held(HeldMessage inQueue, Timeout timeout, long sinceNanos, boolean hidesUserId) {
             this.inQueue = inQueue;
             this.timeout = timeout;
             this.sinceNanos = sinceNanos;
+            this.hidesUserId = hidesUserId;
         }
 
         @Override
         public BrokerMessage message() {
-            return DeathHeaders.withoutPath(RoutingKeys.withoutHidden(inQueue.message()));
+            BrokerMessage shown = DeathHeaders.withoutPath(RoutingKeys.withoutHidden(inQueue.message()));
+            return hidesUserId ? shown.withProperties(shown.properties().with(MessageProperty.USER_ID, null)) : shown;
         }
 
         @Override
@@ -96,10 +100,11 @@ final class HeldMessages {
     }
 
     /** Returns the messages for the gateway. After {@link #close} it returns none, and gives them back to their queue. */
-    List<HeldMessage> hold(List<HeldMessage> messages, Timeout timeout) {
+    List<HeldMessage> hold(List<HeldMessage> messages, Timeout timeout, boolean hidesUserId) {
         long now = nanoTime.getAsLong();
-        List<Held> added =
-                messages.stream().map(one -> new Held(one, timeout, now)).toList();
+        List<Held> added = messages.stream()
+                .map(one -> new Held(one, timeout, now, hidesUserId))
+                .toList();
         synchronized (this) {
             if (!isClosed) {
                 held.computeIfAbsent(timeout.nanos, nanos -> new LinkedHashSet<>())

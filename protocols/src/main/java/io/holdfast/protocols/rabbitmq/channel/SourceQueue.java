@@ -15,16 +15,20 @@ import org.jspecify.annotations.Nullable;
  * A queue that an AMQP or STOMP channel takes messages from.
  *
  * @param timeout how long a message may be held; null for no limit
+ * @param hidesUserId whether the property user-id could be false: the node checks it only in the topics of declared queues
  */
-record SourceQueue(DeclaredQueue queue, @Nullable Duration timeout) {
+record SourceQueue(DeclaredQueue queue, @Nullable Duration timeout, boolean hidesUserId) {
     /** A queue group that is not declared as a queue has its own limit. */
-    static SourceQueue of(MetadataImage image, DeclaredQueue queue) {
+    static SourceQueue of(MetadataImage image, DeclaredQueue queue, boolean isSecured) {
         GroupRow group = image.groups().get(queue.getLogged().getGroupId());
         return new SourceQueue(
                 queue,
                 group != null && image.namespaces().queueOf(group) == null
                         ? Duration.ofMillis(QueuePolicy.leaseTotalMaxMs(group.getConfig()))
-                        : QueueSettings.of(queue.getDeclaration()).consumerTimeout());
+                        : QueueSettings.of(queue.getDeclaration()).consumerTimeout(),
+                isSecured
+                        && queue.hasLogged()
+                        && !image.namespaces().isQueue(queue.getLogged().getTopic()));
     }
 
     long timeoutNanos() {

@@ -38,7 +38,7 @@ class HeldMessagesTest {
                 events.add(verdict + " " + name);
             }
         };
-        return held.hold(List.of(message), timeout);
+        return held.hold(List.of(message), timeout, false);
     }
 
     @Test
