@@ -1,6 +1,7 @@
 package io.holdfast.node;
 
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
@@ -101,7 +102,9 @@ final class NodeServices {
         steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
-        steps.started("compaction", new Compactor(state, node.metadata(), config, base.registry));
+        steps.started(
+                "compaction",
+                new Compactor(state, node.metadata(), config, base.memory.share(MemoryUse.COMPACTION), base.registry));
         steps.started(
                 "index of subjects",
                 new SubjectIndexer(

@@ -10,6 +10,8 @@ public enum MemoryUse {
     /** Complete requests, until the answer. */
     REQUESTS(MemoryKind.HEAP, 8, 40),
 
+    /** Requests of other nodes, until the answer. Their senders limit them. */
+    FORWARDED(MemoryKind.HEAP, 0, 40),
     /** Open transactions of AMQP and STOMP, and the headers of their incomplete messages. */
     UNCOMMITTED(MemoryKind.HEAP, 2, 40),
 
@@ -54,6 +56,8 @@ public enum MemoryUse {
     /** The term and the place of each entry that a Raft log keeps on disk. */
     RAFT_INDEX(MemoryKind.HEAP, 1, 15),
 
+    /** The keys of the partition that is being compacted. */
+    COMPACTION(MemoryKind.HEAP, 0, 20),
     /** Replicated state, which a replica cannot refuse. */
     STATE(MemoryKind.HEAP, 0, 50),
 

@@ -7,6 +7,7 @@ import io.holdfast.consensus.compaction.CompactionPass;
 import io.holdfast.consensus.compaction.CompactionPass.Scope;
 import io.holdfast.consensus.compaction.CompactionPass.Source;
 import io.holdfast.consensus.compaction.LastOffsets;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -43,22 +44,29 @@ public final class Compactor implements AutoCloseable {
     private final ClusterState state;
     private final MetadataClient metadata;
     private final NodeConfig config;
+    private final MemoryShare memory;
     /** Limits the bytes that passes and rewrites read; they write fewer. */
     private final RateLimiter rate;
 
     private final Meter removedRecords;
     private final Meter freedBytes;
     private final Object lock = new Object();
-    /** Created when it is first needed, because most nodes never need it. */
+    /** Created when it is needed, and dropped at each check of the hibernated partitions. */
     private @Nullable LastOffsets last;
 
     private volatile boolean closed;
     private int round;
 
-    public Compactor(ClusterState state, MetadataClient metadata, NodeConfig config, MetricRegistry registry) {
+    public Compactor(
+            ClusterState state,
+            MetadataClient metadata,
+            NodeConfig config,
+            MemoryShare memory,
+            MetricRegistry registry) {
         this.state = state;
         this.metadata = metadata;
         this.config = config;
+        this.memory = memory.limitTo(config.compactionBytesMax());
         rate = RateLimiter.create(config.compactionBytesPerSecond());
         removedRecords = registry.meter("holdfast.compaction.removed.records");
         freedBytes = registry.meter("holdfast.compaction.freed.bytes");
@@ -86,6 +94,10 @@ public final class Compactor implements AutoCloseable {
     private boolean round() throws InterruptedException {
         boolean hasRewritten = false;
         boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;
+        if (includesHibernated && last != null) {
+            last = null;
+            memory.release(config.compactionBytesMax());
+        }
         for (Map.Entry<GroupId, PartitionReplica> one : state.replicas().entrySet()) {
             if (closed) {
                 return false;
@@ -161,6 +173,7 @@ public final class Compactor implements AutoCloseable {
     private LastOffsets lastOffsets() {
         LastOffsets made = last;
         if (made == null) {
+            memory.take(config.compactionBytesMax());
             made = new LastOffsets(config.compactionBytesMax());
             last = made;
         }

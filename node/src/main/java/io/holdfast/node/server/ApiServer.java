@@ -48,6 +48,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     private final GrpcCalls clientCalls;
     private final GrpcCalls nodeCalls;
     private final BundleService bundles;
+    private final ForwardedMemory forwarded;
     private final GrpcPort clients;
     private final GrpcPort nodes;
 
@@ -69,6 +70,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
         clientCalls = new GrpcCalls(false, executor);
         nodeCalls = new GrpcCalls(true, executor);
         bundles = new BundleService(executor);
+        forwarded = new ForwardedMemory(memory.forwarded());
         setReady(false);
         GrpcPort opened = null;
         try {
@@ -137,8 +139,8 @@ public final class ApiServer implements ApiRegistry, Closeable {
         clients.add(ElementCheck.on(
                 ServerInterceptors.intercept(clientCalls.bind(service), fields), ElementCheck.ELEMENTS_MAX));
         // A forwarded request may come from a newer version.
-        nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), fields, cluster));
-        bundles.add(service, fields::wrong);
+        nodes.add(ServerInterceptors.intercept(nodeCalls.bind(forwarded.counting(service)), fields, cluster));
+        bundles.add(forwarded.counting(service), fields::wrong);
         String name = service.descriptor().getName();
         names.add(name);
         health.setStatus(name, ServingStatus.NOT_SERVING);
@@ -154,8 +156,8 @@ public final class ApiServer implements ApiRegistry, Closeable {
 
     @Override
     public void addInternal(ApiService service) {
-        nodes.add(ServerInterceptors.intercept(nodeCalls.bind(service), cluster));
-        bundles.add(service, request -> null);
+        nodes.add(ServerInterceptors.intercept(nodeCalls.bind(forwarded.counting(service)), cluster));
+        bundles.add(forwarded.counting(service), request -> null);
     }
 
     /** Adds a service for other nodes whose methods run on the threads of their connections. They must not block. */

@@ -42,7 +42,8 @@ public final class TestInbound {
                 ConnectionMemory.unlimited(),
                 new UploadMemory(MemoryShare.of(uploadBytes), files, timer),
                 new RequestMemory(MemoryShare.of(2 * requestBytes), requestBytes, timer),
-                MemoryShare.of(uploadBytes));
+                MemoryShare.of(uploadBytes),
+                MemoryShare.of(requestBytes));
     }
 
     public static TestInbound ample() {

@@ -73,6 +73,7 @@ class CallMemoryTest {
     private final BlockingQueue<CompletableFuture<RestoreBatchesResponse>> pending = new LinkedBlockingQueue<>();
 
     private UploadBuffer other;
+    private NodeConfig config;
     private ApiServer server;
     private ManagedChannel channel;
 
@@ -82,7 +83,7 @@ class CallMemoryTest {
         inbound.allowFiles(1 << 30);
         inbound.disk = executor;
         memory = inbound.memory.requests();
-        NodeConfig config = ConfigSource.load(
+        config = ConfigSource.load(
                 null,
                 Map.of(),
                 List.of("listen.host=127.0.0.1", "listen.api-port=" + free(), "listen.node-port=" + free()));
@@ -204,6 +205,25 @@ class CallMemoryTest {
 
         pending.poll(2, TimeUnit.MINUTES).complete(RestoreBatchesResponse.getDefaultInstance());
         assertThat(call.get()).isNotNull();
+    }
+
+    @Test
+    void shouldCountARequestOfAnotherNodeUntilItsAnswer() throws Exception {
+        channel.shutdownNow();
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", config.nodePort())
+                .usePlaintext()
+                .build();
+        var call = BackupServiceGrpc.newFutureStub(channel)
+                .restoreBatches(RestoreBatchesRequest.newBuilder()
+                        .addBatches(ByteString.copyFrom(new byte[REQUEST_BYTES]))
+                        .build());
+
+        CompletableFuture<RestoreBatchesResponse> response = pending.poll(2, TimeUnit.MINUTES);
+        assertThat(inbound.memory.forwarded().used()).isGreaterThan(REQUEST_BYTES);
+        response.complete(RestoreBatchesResponse.getDefaultInstance());
+        call.get();
+
+        assertThat(inbound.memory.forwarded().used()).isZero();
     }
 
     private void fillUploads() {
