@@ -14,16 +14,8 @@ public abstract class SnippetContext {
     protected final byte[] key = {1};
     protected final byte[] value = {2};
     protected final ProducerRecord event = ProducerRecord.of("orders", key, value);
-    protected final ProducerRecord payment = event;
-    protected final ProducerRecord reminder = event;
     protected HoldfastClient client;
     protected Producer producer;
-
-    protected void count(Throwable failure) {
-        if (failure != null) {
-            outcome.completeExceptionally(failure);
-        }
-    }
 
     protected void charge(ReceivedRecord record) {
         note(record);

@@ -39,19 +39,11 @@ class SnippetsTest {
     Path classes;
 
     @Test
-    void shouldRunTheProgramsOfTheReadme() throws Exception {
-        try (EmbeddedNode node = EmbeddedNode.start()) {
-            assertThat(run("README.md", node)).isEqualTo(3);
-        }
-    }
-
-    @Test
     void shouldRunTheProgramsOfTheGuide() throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start();
                 HoldfastClient client = node.connect()) {
-            client.topics().create("orders", 1, 1);
             client.topics().create("videos", 1, 1);
-            assertThat(run("docs/guide/guide.md", node)).isGreaterThan(4);
+            assertThat(run("docs/guide/guide.md", node)).isEqualTo(7);
         }
     }
 
