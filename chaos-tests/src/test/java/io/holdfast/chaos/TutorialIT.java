@@ -31,10 +31,13 @@ class TutorialIT {
             try {
                 String lease = "";
                 for (String line : commands(false)) {
-                    String printed = shell.run(line.replace("holdfast up", "holdfast up --port " + port).replace("LEASE", lease));
+                    String printed = shell.run(line.replace("holdfast up", "holdfast up --port " + port)
+                            .replace("LEASE", lease));
                     Matcher expected = PRINTS.matcher(line);
                     if (expected.find()) {
-                        assertThat(printed).as(line).containsPattern("(?<!\\w)" + Pattern.quote(expected.group(1)) + "(?!\\w)");
+                        assertThat(printed)
+                                .as(line)
+                                .containsPattern("(?<!\\w)" + Pattern.quote(expected.group(1)) + "(?!\\w)");
                     }
                     Matcher leased = LEASE.matcher(printed);
                     lease = leased.find() ? leased.group(1) : lease;
