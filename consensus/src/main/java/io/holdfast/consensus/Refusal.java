@@ -17,6 +17,8 @@ public final class Refusal extends RuntimeException {
 
     /** A fact of UNAVAILABLE: the leader has not read enough of a backlog to answer, and continues to read. */
     public static final String SEARCHING = "searching";
+    /** A fact of a request that succeeds only after another one from the same client. */
+    public static final String OUT_OF_ORDER = "out_of_order";
 
     private static final long serialVersionUID = 1L;
 

@@ -193,6 +193,7 @@ final class NodeGroups {
                 new QueueResources(
                         new ImagePolicies(state, gates),
                         new RecordCache(base.memory.share(MemoryUse.RECORD_CACHE)),
+                        base.memory.share(MemoryUse.KEY_INDEX),
                         threads.requests,
                         Timer.of(threads.timer)),
                 new ConsumerGroupResources(

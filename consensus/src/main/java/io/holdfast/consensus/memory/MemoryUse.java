@@ -50,6 +50,8 @@ public enum MemoryUse {
     /** Records that queue groups have read. */
     RECORD_CACHE(MemoryKind.HEAP, 2, 20),
 
+    /** The offsets by key that leaders keep for queue groups with a keyed order. */
+    KEY_INDEX(MemoryKind.HEAP, 1, 15),
     /** Entries of Raft logs that are not applied yet. */
     RAFT_CACHE(MemoryKind.HEAP, 3, 20),
 

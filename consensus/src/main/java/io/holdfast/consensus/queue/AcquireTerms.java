@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytesMax approximate limit for the size of the records
  * @param leaseMs duration of the leases; 0 for the group's default
  * @param recordBytesMax if the next record is larger, the acquire fails: see {@link #neededBytes}. 0 for no limit
+ * @param followingMax in a keyed group: most records that follow another one of their key
  * @param credit null if the member may not ask again
  */
 public record AcquireTerms(
@@ -20,6 +21,7 @@ public record AcquireTerms(
         long bytesMax,
         long leaseMs,
         long recordBytesMax,
+        int followingMax,
         @Nullable MemberCredit credit) {
 
     private static final String RECORD_BYTES = "record_bytes";
@@ -29,16 +31,20 @@ public record AcquireTerms(
     }
 
     public AcquireTerms(int recordsMax, long bytesMax, long leaseMs, long recordBytesMax) {
-        this(recordsMax, bytesMax, leaseMs, recordBytesMax, null);
+        this(recordsMax, bytesMax, leaseMs, recordBytesMax, 0, null);
     }
 
     public AcquireTerms withCredit(@Nullable MemberCredit standing) {
-        return new AcquireTerms(recordsMax, bytesMax, leaseMs, recordBytesMax, standing);
+        return new AcquireTerms(recordsMax, bytesMax, leaseMs, recordBytesMax, followingMax, standing);
     }
 
     /** How many records may be leased while they are appended. */
     int room() {
         return credit == null ? recordsMax : credit.records();
+    }
+
+    public AcquireTerms withFollowing(int max) {
+        return new AcquireTerms(recordsMax, bytesMax, leaseMs, recordBytesMax, max, credit);
     }
 
     /** The size of the record that has exceeded {@code recordBytesMax}; 0 if the acquire has failed for another reason. */

@@ -3,18 +3,16 @@ package io.holdfast.consensus.queue;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
-import io.holdfast.internal.v1.RunPhase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next records of a group in the order of delivery, by offset or by priority, from a snapshot of the group's state. For a keyed group,
- * they include records that cannot be delivered yet, because later records of their keys must wait for them. One thread.
+ * The next records of a group in the order of delivery, by offset or by priority, from a snapshot of the group's state. One thread.
  */
 final class Candidates {
-    /** Most records examined to find one whose key is free, or one with a higher priority. */
+    /** Most records examined to find one with a higher priority, or while the state has too many ranges. */
     static final int LOOK_AHEAD_RECORDS = 20_000;
     /**
      * Limit for the number of ranges in the state. Above it, new records wait until the oldest ones are settled. Two ranges, those of a
@@ -25,16 +23,13 @@ final class Candidates {
     private static final int RUNS_MAX_IN_SHORTAGE = 1_000;
 
     /** Least number of records examined, because some may be expired or removed. */
-    private static final int EXPIRED_RECORDS = 1000;
+    static final int EXPIRED_RECORDS = 1000;
 
     /** By offset if there is a rule; otherwise in the order of delivery. */
     private final List<StatusRange> ranges;
     /** Null to return records by offset. */
     private final PriorityOrder.@Nullable Rule rule;
-    /** See {@link RetryRound#from}; 0 if the order of the ranges already follows the round. */
-    private final long deferredBelow;
-    /** The ranges from this one on are records that {@link #defer} has added. */
-    private final int firstDeferred;
+
     /** Null until it is first needed. */
     private @Nullable PriorityOrder order;
 
@@ -43,10 +38,8 @@ final class Candidates {
     /** An offset that {@link #next} returns again; -1 if there is none. */
     private long passedOver = -1;
 
-    private Candidates(List<StatusRange> ranges, PriorityOrder.@Nullable Rule rule, long deferredBelow) {
+    private Candidates(List<StatusRange> ranges, PriorityOrder.@Nullable Rule rule) {
         this.ranges = ranges;
-        this.deferredBelow = deferredBelow;
-        firstDeferred = ranges.size();
         this.rule = rule;
     }
 
@@ -60,7 +53,6 @@ final class Candidates {
      */
     static Candidates look(
             QueueState state,
-            boolean isKeyed,
             PriorityOrder.@Nullable Rule rule,
             RetryRound round,
             int max,
@@ -68,14 +60,12 @@ final class Candidates {
             long endOfLog,
             MatchingOffsets matches) {
         int ahead = rule != null ? LOOK_AHEAD_RECORDS : Math.max(max, EXPIRED_RECORDS);
-        return isKeyed
-                ? new Candidates(unsettled(state, clockMs, endOfLog, matches), rule, round.from())
-                : new Candidates(ready(state, round, ahead, clockMs, endOfLog, matches), rule, 0);
+        return new Candidates(ready(state, round, ahead, clockMs, endOfLog, matches), rule);
     }
 
     /** These records, in this order. */
     static Candidates of(List<StatusRange> ranges) {
-        return new Candidates(ranges, null, 0);
+        return new Candidates(ranges, null);
     }
 
     private static List<StatusRange> ready(
@@ -128,26 +118,6 @@ final class Candidates {
         }
     }
 
-    /** Unsettled ranges up to the look-ahead limit. A range whose retry is due has the phase ready. */
-    static List<StatusRange> unsettled(QueueState state, long clockMs, long endOfLog, MatchingOffsets matches) {
-        List<StatusRange> candidates = new ArrayList<>();
-        long count = 0;
-        for (StatusRange run : state.runs().all()) {
-            RunPhase phase = run.status().phase();
-            if (count >= LOOK_AHEAD_RECORDS) {
-                return candidates;
-            }
-            if (phase != RunPhase.RUN_PHASE_DONE && phase != RunPhase.RUN_PHASE_DEAD) {
-                boolean due = QueueState.isReady(run.status(), clockMs);
-                candidates.add(
-                        due ? new StatusRange(run.from(), run.to(), run.status().released()) : run);
-                count += run.length();
-            }
-        }
-        addUntouched(state, LOOK_AHEAD_RECORDS - count, endOfLog, matches, candidates);
-        return candidates;
-    }
-
     /** The next offset; -1 if there is none. */
     long next() {
         if (passedOver >= 0) {
@@ -182,23 +152,6 @@ final class Candidates {
     /** Makes {@link #next} return the offset again, because the record was unsuitable for this member but may suit the next one. */
     void passOver(long offset) {
         passedOver = offset;
-    }
-
-    /**
-     * Moves a failed record behind all others if it had its turn in the round, and returns whether it did. A keyed group cannot sort its ranges
-     * instead, because it finds the first record of each key by offset.
-     */
-    boolean defer(long offset, Status status) {
-        if (offset >= deferredBelow || wasDeferred()) {
-            return false;
-        }
-        ranges.add(new StatusRange(offset, offset + 1, status));
-        return true;
-    }
-
-    /** Whether {@link #next} has come to the deferred records. */
-    boolean wasDeferred() {
-        return nextRange >= firstDeferred;
     }
 
     /** Status of the record that {@link #next} has returned last. */

@@ -13,6 +13,7 @@ import io.holdfast.v1.QueuePriority;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class Dispatcher {
     private final LeaderClock clock;
     private final Priorities priorities;
     private final SelectiveGroups selective;
+    private final KeyedGroups keyed;
     private final BacklogSweeps sweeps;
     private final MemberDemand demand;
     private final ActiveMembers activeMembers = new ActiveMembers();
@@ -41,11 +43,13 @@ final class Dispatcher {
             RecordCache.View records,
             LeaderClock clock,
             SelectiveGroups selective,
+            KeyedGroups keyed,
             BacklogSweeps sweeps,
             MemberDemand demand) {
         this.sweeps = sweeps;
         this.demand = demand;
         this.selective = selective;
+        this.keyed = keyed;
         this.partition = partition;
         this.policies = policies;
         this.records = records;
@@ -68,7 +72,13 @@ final class Dispatcher {
         credits.clear();
         rounds.clear();
         selective.clear();
+        keyed.clear();
         priorities.forget();
+    }
+
+    /** Called when a group was deleted. */
+    void forget(long groupId) {
+        keyed.forget(groupId);
     }
 
     @Nullable
@@ -126,9 +136,17 @@ final class Dispatcher {
             long groupId, QueuePolicy policy, PriorityOrder.@Nullable Rule rule, int max, long nowMs, long endOfLog) {
         MatchingOffsets matches = selective.matches(groupId, policy);
         RetryRound round = hasRounds(groupId, policy) ? rounds.getOrDefault(groupId, RetryRound.NEW) : RetryRound.NEW;
+        if (policy.isKeyed()) {
+            KeyedGroup.Heads heads = keyed.ask(
+                    groupId, policy, matches, nowMs, endOfLog, (group, backlog) -> group.heads(backlog, round, max));
+            return heads == null
+                    ? null
+                    : select(groupId, policy, matches, heads, state -> Candidates.of(heads.ranges()));
+        }
+        keyed.forget(groupId); // its order may have changed
         return select(groupId, policy, matches, state -> {
             long end = policy.isSelective() ? Math.min(endOfLog, matches.until(state.next())) : endOfLog;
-            return Candidates.look(state, policy.isKeyed(), rule, round, max, nowMs, end, matches);
+            return Candidates.look(state, rule, round, max, nowMs, end, matches);
         });
     }
 
@@ -138,7 +156,7 @@ final class Dispatcher {
         List<StatusRange> high = sweep.priorities().best(max, nowMs, endOfLog);
         MatchingOffsets all = selective.matches(groupId, policy);
         return select(groupId, policy, all, state -> {
-            Candidates byOffset = Candidates.look(state, false, null, RetryRound.NEW, max, nowMs, endOfLog, all);
+            Candidates byOffset = Candidates.look(state, null, RetryRound.NEW, max, nowMs, endOfLog, all);
             return sweep.quorumOrder().arrange(high, byOffset, max);
         });
     }
@@ -153,13 +171,36 @@ final class Dispatcher {
 
     private @Nullable RecordSelector select(
             long groupId, QueuePolicy policy, MatchingOffsets matches, Function<QueueState, Candidates> candidates) {
+        return select(groupId, policy, matches, KeyedGroup.Heads.NONE, candidates);
+    }
+
+    private @Nullable RecordSelector select(
+            long groupId,
+            QueuePolicy policy,
+            MatchingOffsets matches,
+            KeyedGroup.Heads heads,
+            Function<QueueState, Candidates> candidates) {
         TimeToLive ttl = demand.timeToLive(groupId, policy.backlog());
         return partition.ask(table -> {
             QueueState state = table.state(groupId);
             return state == null
                     ? null
-                    : new RecordSelector(state, policy, records, candidates.apply(state), matches, ttl);
+                    : new RecordSelector(state, policy, records, candidates.apply(state), heads, matches, ttl);
         });
+    }
+
+    /** Null unless the group keeps the order of keys, and has started in this partition. */
+    <T> @Nullable T askKeys(long groupId, BiFunction<KeyedGroup, GroupBacklog, @Nullable T> question) {
+        QueuePolicy policy = policies.of(groupId);
+        return policy == null || !policy.isKeyed()
+                ? null
+                : keyed.ask(
+                        groupId,
+                        policy,
+                        selective.matches(groupId, policy),
+                        clock.nowMs(),
+                        partition.stableOffset(),
+                        question);
     }
 
     List<RecordSelector.Chosen> take(RecordSelector from, QueuePolicy policy, QueueRequest.Acquire acquire) {
@@ -168,11 +209,10 @@ final class Dispatcher {
         }
         AcquireTerms terms = acquire.terms();
         long[] firstBytes = new long[1];
-        List<RecordSelector.Chosen> chosen =
-                from.take(acquire.member(), terms.recordsMax(), terms.bytesMax(), bytes -> {
-                    firstBytes[0] = bytes;
-                    return terms.allows(bytes) && records.tryHold(bytes, acquire.result());
-                });
+        List<RecordSelector.Chosen> chosen = from.take(acquire.member(), terms, bytes -> {
+            firstBytes[0] = bytes;
+            return terms.allows(bytes) && records.tryHold(bytes, acquire.result());
+        });
         served(acquire.groupId(), acquire.member(), terms, chosen.size());
         if (!terms.allows(firstBytes[0])) {
             throw AcquireTerms.needs(firstBytes[0]);
@@ -256,7 +296,9 @@ final class Dispatcher {
         RecordSelector choice = look(groupId, policy, null, 1, clock.nowMs(), partition.stableOffset());
         return choice == null
                 || (hasTurn(policy, groupId, member)
-                        && (!choice.take(member, 1, 1, bytes -> true).isEmpty()
+                        && (!choice.take(member, new AcquireTerms(1, 1, 0), bytes -> true)
+                                        .isEmpty()
+                                || choice.unfinishedSearch() != null
                                 || !choice.expired().isEmpty()));
     }
 }

@@ -69,7 +69,7 @@ final class Explanation {
                     .addExplanation("It has not been delivered yet: "
                             + (policy != null && policy.isSelective() ? "at most " : "") + undelivered
                             + " undelivered records come before it.");
-            whyNothingNew(state, policy, undelivered, answer);
+            whyNothingNew(state, answer);
             return whyNotNow(state, policy, before, waiters, answer).build();
         }
         Status status = run.status();
@@ -158,8 +158,7 @@ final class Explanation {
     }
 
     /** Reasons that apply only to records that were never delivered. */
-    private static void whyNothingNew(
-            QueueState state, @Nullable QueuePolicy policy, long undelivered, ExplainRecordResponse.Builder answer) {
+    private static void whyNothingNew(QueueState state, ExplainRecordResponse.Builder answer) {
         StatusMap runs = state.runs();
         if (runs.size() >= Candidates.runsMax(state)) {
             answer.addExplanation(
@@ -167,15 +166,6 @@ final class Explanation {
                             + " ones until the oldest of the others are settled. The first of them is record "
                             + state.floor()
                             + ".");
-        }
-        long unsettled = runs.records(RunPhase.RUN_PHASE_READY)
-                + runs.records(RunPhase.RUN_PHASE_LEASED)
-                + runs.records(RunPhase.RUN_PHASE_WAITING)
-                + runs.records(RunPhase.RUN_PHASE_PARKED)
-                + undelivered;
-        if (policy != null && policy.isKeyed() && unsettled >= Candidates.LOOK_AHEAD_RECORDS) {
-            answer.addExplanation("The group keeps the order of keys and looks only at the first "
-                    + Candidates.LOOK_AHEAD_RECORDS + " unsettled records: " + unsettled + " come before this one.");
         }
     }
 

@@ -8,6 +8,7 @@ import io.holdfast.record.LogRecord;
  * @param delivered number of deliveries, including this one
  * @param failed number of earlier failures
  * @param alone whether the member gets no other record until this one is settled, because the record may have crashed its last consumer
+ * @param follows whether the lease also has an earlier record of its key: see {@link KeyRuns}
  */
 public record LeasedRecord(
         long offset,
@@ -17,4 +18,5 @@ public record LeasedRecord(
         long leaseMs,
         int delivered,
         int failed,
-        boolean alone) {}
+        boolean alone,
+        boolean follows) {}

@@ -82,7 +82,8 @@ public final class QueueCoordinator {
         demand = new MemberDemand(partition::nowMs);
         sweeps = new BacklogSweeps(partition, this, records, resources);
         admission = new BacklogAdmission(sweeps, resources);
-        dispatcher = new Dispatcher(partition, policies, records, clock, selective, sweeps, demand);
+        KeyedGroups keyed = new KeyedGroups(partition, records, resources.keyIndexes());
+        dispatcher = new Dispatcher(partition, policies, records, clock, selective, keyed, sweeps, demand);
         lapsed = new LapsedMembers(clock::nowMs);
         waiters = new ReadyWaiters(partition, executor, resources.timer(), lapsed, this::canAcquire);
         credit = new StandingCredit(partition, dispatcher, records, waiters, resources.timer(), this::offer);
@@ -357,6 +358,7 @@ public final class QueueCoordinator {
             }
             return null;
         });
+        deleted.forEach(dispatcher::forget);
         deleted.forEach(groupId -> change(table ->
                 operation(groupId).setClose(QueueClose.getDefaultInstance()).build()));
         if (!overdue.isEmpty()) {

@@ -34,6 +34,7 @@ final class QueueEntry {
     private final QueueCommand.Builder command;
     private final List<Proposed> proposed = new ArrayList<>();
     private final Map<Long, @Nullable RecordSelector> choices = new HashMap<>();
+    private final Map<Long, KeyRuns> runs = new HashMap<>();
     /** Requests that must be decided after this entry, because it starts or resets their group, moves its cursor or returns records; by group. */
     private final Map<Long, List<Acquire>> postponed = new HashMap<>();
 
@@ -91,6 +92,7 @@ final class QueueEntry {
         }
         last.forEach(this::decideIfRoom);
         discardExpired();
+        continueSearches();
     }
 
     private static boolean isKept(Acquire acquire) {
@@ -117,6 +119,14 @@ final class QueueEntry {
             if (choice != null && !choice.expired().isEmpty()) {
                 reach(groupId, choice, Collections.max(choice.expired()));
                 dispatcher.drop(groupId, choice).forEach(operation -> propose(operation, NOBODY));
+            }
+        });
+    }
+
+    private void continueSearches() {
+        choices.forEach((groupId, choice) -> {
+            if (choice != null && choice.cursorForSearch() > 0 && bytes < CommandQueue.COMMAND_BYTES_FULL) {
+                reach(groupId, choice, choice.cursorForSearch() - 1);
             }
         });
     }
@@ -173,7 +183,13 @@ final class QueueEntry {
     }
 
     private static LeasedRecord leased(
-            long offset, RecordCache.Found found, long leaseMs, long leaseId, GrantedRange granted, boolean alone) {
+            long offset,
+            RecordCache.Found found,
+            long leaseMs,
+            long leaseId,
+            GrantedRange granted,
+            boolean alone,
+            boolean follows) {
         return new LeasedRecord(
                 offset,
                 found.appendMs(),
@@ -182,7 +198,8 @@ final class QueueEntry {
                 leaseMs,
                 granted.getDelivered(),
                 granted.getFailed(),
-                alone);
+                alone,
+                follows);
     }
 
     private void decide(Change change) {
@@ -194,7 +211,7 @@ final class QueueEntry {
                 revoke(operation.getGroupId());
                 reordered.add(operation.getGroupId());
             }
-            propose(operation, new Proposed(change.result()::complete, change.result()::completeExceptionally));
+            propose(operation, change);
             if (operation.getSettle().getUnseen()) {
                 returning.add(operation.getGroupId());
             } else if (operation.hasSeek()) {
@@ -224,6 +241,44 @@ final class QueueEntry {
             returning.add(groupId);
             postponed.putIfAbsent(groupId, new ArrayList<>());
         }
+    }
+
+    private void propose(QueueOperation operation, Change change) {
+        KeyRuns ofGroup = operation.hasSettle() || operation.hasExpire()
+                ? runs.computeIfAbsent(operation.getGroupId(), id -> dispatcher.askKeys(id, KeyedGroup::runs))
+                : null;
+        if (ofGroup == null) {
+            propose(operation, change.result()::complete, change.result()::completeExceptionally);
+        } else if (ofGroup.mustWait(operation)) {
+            surplus.add(change);
+        } else {
+            try {
+                propose(ofGroup.plan(operation, nowMs), change);
+            } catch (Refusal unreadable) {
+                change.result().completeExceptionally(unreadable);
+            }
+        }
+    }
+
+    private void propose(KeyRuns.Plan plan, Change change) {
+        for (QueueOperation operation : plan.before()) {
+            propose(operation, NOBODY);
+            if (bytes >= CommandQueue.COMMAND_BYTES_FULL) {
+                surplus.add(change);
+                return;
+            }
+        }
+        QueueResult.Builder result = QueueResult.newBuilder().addAllEarly(plan.refused());
+        if (plan.parts().isEmpty()) {
+            change.result().complete(result.build());
+            return;
+        }
+        int last = plan.parts().size() - 1;
+        plan.parts().subList(0, last).forEach(part -> propose(part, result::mergeFrom, why -> {}));
+        propose(
+                plan.parts().get(last),
+                one -> change.result().complete(result.mergeFrom(one).build()),
+                change.result()::completeExceptionally);
     }
 
     /** Adds an operation that no request asked for. */
@@ -276,10 +331,15 @@ final class QueueEntry {
             return;
         }
         if (chosen.isEmpty()) {
+            Refusal unfinished = choice.unfinishedSearch();
             if (choice.isOccupied(acquire.member())) {
                 acquire.result().complete(List.of());
             } else if (choice.isWorthAnotherLook()) {
                 postponed.put(acquire.groupId(), new ArrayList<>(List.of(acquire)));
+            } else if (unfinished != null) {
+                // The entry keeps the partition from hibernating, which would end the search.
+                tellsTime |= unfinished.isTemporary();
+                acquire.result().completeExceptionally(unfinished);
             } else {
                 unserved.add(acquire);
             }
@@ -365,7 +425,8 @@ final class QueueEntry {
         for (Chosen one : chosen) {
             GrantedRange range = granted.get(one.offset());
             if (range != null) {
-                leased.add(leased(one.offset(), one.found(), leaseMs, result.getLeaseId(), range, one.alone()));
+                leased.add(leased(
+                        one.offset(), one.found(), leaseMs, result.getLeaseId(), range, one.alone(), one.follows()));
             }
         }
         return leased;

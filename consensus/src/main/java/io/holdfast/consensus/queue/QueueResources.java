@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.MemoryShare;
 import java.util.concurrent.Executor;
 
 /**
@@ -9,4 +10,5 @@ import java.util.concurrent.Executor;
  * @param executor makes decisions, which may read from disk
  * @param timer starts delayed tasks; it only passes them to the executor
  */
-public record QueueResources(QueuePolicies policies, RecordCache cache, Executor executor, Timer timer) {}
+public record QueueResources(
+        QueuePolicies policies, RecordCache cache, MemoryShare keyIndexes, Executor executor, Timer timer) {}

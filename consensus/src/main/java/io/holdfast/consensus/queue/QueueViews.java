@@ -11,7 +11,6 @@ import io.holdfast.v1.ExplainRecordResponse;
 import io.holdfast.v1.MemberLeases;
 import io.holdfast.v1.PartitionPurge;
 import io.holdfast.v1.RecordPhase;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -175,7 +174,11 @@ public final class QueueViews {
             unsettled.look(table.state(groupId), begin, matches);
             return null;
         });
-        return unsettled.read(records, firstHash).and(policy.held());
+        HeldKeys keys = unsettled.read(records, firstHash);
+        HeldKeys indexed = keys.all()
+                ? dispatcher.askKeys(groupId, (group, backlog) -> group.keysBefore(endOffset, backlog))
+                : null;
+        return (indexed == null ? keys : indexed).and(policy.held());
     }
 
     /** First offset that a group has not settled. */
@@ -237,7 +240,9 @@ public final class QueueViews {
                         && policy.held().contains(found.record().key())
                 ? policy.holding(HeldKeys.ALL)
                 : policy;
-        Long before = policy != null && policy.isKeyed() ? earlierOfItsKey(groupId, policy, offset) : null;
+        Long before = found == null
+                ? null
+                : dispatcher.askKeys(groupId, (group, backlog) -> group.blockerOf(offset, backlog));
         ExplainRecordResponse explained = partition.ask(table -> Explanation.of(
                 table.state(groupId),
                 ofRecord,
@@ -282,41 +287,6 @@ public final class QueueViews {
                 .forEach((member, leases) -> view.addMembers(
                         MemberLeases.newBuilder().setMember(member).setLeases(leases)));
         return view;
-    }
-
-    /** The first unsettled record with the same key as this one. It blocks this one. */
-    private @Nullable Long earlierOfItsKey(long groupId, QueuePolicy policy, long offset) {
-        RecordCache.Found found =
-                offset >= partition.startOffset() && offset < partition.stableOffset() ? records.at(offset) : null;
-        byte[] key = found == null ? null : found.record().key();
-        if (key == null) {
-            return null;
-        }
-        for (StatusRange run : unsettledBefore(groupId, policy, offset)) {
-            for (long earlier = run.from(); earlier < run.to(); earlier++) {
-                RecordCache.Found other = records.at(earlier);
-                if (other != null && Arrays.equals(key, other.record().key())) {
-                    return earlier;
-                }
-            }
-        }
-        return null;
-    }
-
-    private List<StatusRange> unsettledBefore(long groupId, QueuePolicy policy, long offset) {
-        MatchingOffsets matches = matches(groupId);
-        List<StatusRange> runs = partition.ask(table -> {
-            QueueState state = table.state(groupId);
-            if (state == null) {
-                return List.of();
-            }
-            long end = policy.isSelective() ? Math.min(offset, matches.until(state.next())) : offset;
-            return Candidates.unsettled(state, clock.nowMs(), end, matches);
-        });
-        return runs.stream()
-                .filter(run -> run.from() < offset && !policy.letsPass(run.status()))
-                .map(run -> new StatusRange(run.from(), Math.min(run.to(), offset), run.status()))
-                .toList();
     }
 
     private static com.google.protobuf.Duration duration(long ms) {

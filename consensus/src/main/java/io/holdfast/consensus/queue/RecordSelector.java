@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
@@ -12,16 +13,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the next records for the members of one group, from a snapshot of the group's state. Records to be delivered again come before
- * new ones, unless they had their turn in a {@link RetryRound}. Within both, the order is by offset or by priority. In a keyed group, only
- * one record per key is selected. One snapshot serves all requests of an entry: a record selected for one member is not available to the
+ * new ones, unless they had their turn in a {@link RetryRound}. Within both, the order is by offset or by priority. A keyed group
+ * chooses among the heads of its keys. One snapshot serves all requests of an entry: a record selected for one member is not available to the
  * next. One thread.
  */
 final class RecordSelector {
@@ -33,7 +36,7 @@ final class RecordSelector {
     private static final long ALONE_PATIENCE_MS = 30_000;
 
     /** A selected record. */
-    record Chosen(long offset, RecordCache.Found found, boolean alone, boolean hasFailed) {}
+    record Chosen(long offset, RecordCache.Found found, boolean alone, boolean hasFailed, boolean follows) {}
 
     private final QueuePolicy policy;
     private final RecordCache.View records;
@@ -41,14 +44,8 @@ final class RecordSelector {
     private long leased;
     private final Candidates candidates;
 
-    /** {@link HeldKeys#hash Hashes} of keys that have a leased record, or an earlier record that must come first. */
-    private final Set<Long> heldKeys;
-
-    /**
-     * Leased ranges of a keyed group, until their keys are in {@link #heldKeys}. A record to be delivered again can come before a leased
-     * record of its key.
-     */
-    private List<StatusRange> leases;
+    private final KeyedGroup.Heads heads;
+    private boolean hasRunOut;
 
     /** Members that hold a record that may crash them. They get no other records. */
     private final Set<String> occupied;
@@ -70,6 +67,7 @@ final class RecordSelector {
             QueuePolicy policy,
             RecordCache.View records,
             Candidates candidates,
+            KeyedGroup.Heads heads,
             MatchingOffsets matches,
             TimeToLive ttl) {
         this.ttl = ttl;
@@ -80,8 +78,7 @@ final class RecordSelector {
         this.candidates = candidates;
         leasedBy = new HashMap<>(state.runs().leasedBy());
         leased = state.runs().records(RunPhase.RUN_PHASE_LEASED);
-        heldKeys = new HashSet<>(policy.held().hashes());
-        leases = policy.isKeyed() ? state.runs().leased() : List.of();
+        this.heads = heads;
         occupied = state.runs().alone().keySet().stream()
                 .filter(member -> policy.holdsSuspect(state, member))
                 .collect(Collectors.toCollection(HashSet::new));
@@ -116,59 +113,59 @@ final class RecordSelector {
      *
      * @param hasMemory whether the member can get a first record of this size now
      */
-    List<Chosen> take(String member, int recordsMax, long bytesMax, LongPredicate hasMemory) {
-        long allowed = Math.min(
-                Math.min(recordsMax, policy.inFlightMax() - leased),
-                policy.memberInFlightMax() - leasedBy.getOrDefault(member, 0L));
+    List<Chosen> take(String member, AcquireTerms terms, LongPredicate hasMemory) {
+        long room =
+                Math.min(policy.inFlightMax() - leased, policy.memberInFlightMax() - leasedBy.getOrDefault(member, 0L));
+        long allowed = Math.min(terms.recordsMax(), room);
+        long bytesMax = terms.bytesMax();
         List<Chosen> chosen = new ArrayList<>();
         if (policy.paused() || policy.held().all() || full || occupied.contains(member)) {
             return chosen;
         }
-        holdLeasedKeys();
+        List<Long> runHeads = new ArrayList<>();
         long bytes = 0;
         while (chosen.size() < allowed && bytes < bytesMax && !hasExpiredEnough()) {
             long offset = candidates.next();
             if (offset < 0) {
+                hasRunOut = true;
                 break;
             }
             Status status = candidates.statusAt(offset);
             RecordCache.Found found = records.at(offset);
-            if (found != null && defer(offset, status, found)) {
-                continue;
-            }
-            long size = found == null ? 0 : DELIVERY_BYTES + RecordCache.size(found.record());
+            long size = found == null ? 0 : size(found);
             if (!chosen.isEmpty() && bytes + size > bytesMax) {
                 candidates.passOver(offset);
                 break;
             }
-            boolean over = found == null || ttl.isOver(found);
-            if (chosen.isEmpty() && found != null && !over && isReady(status, found) && !hasMemory.test(size)) {
+            if (status.phase() != RunPhase.RUN_PHASE_READY) {
+                continue;
+            }
+            if (found == null || ttl.isOver(found)) {
+                expire(offset);
+            } else if (chosen.isEmpty() && !hasMemory.test(size)) {
                 candidates.passOver(offset);
                 break;
-            }
-            if (over && status.phase() == RunPhase.RUN_PHASE_READY) {
-                expired.add(offset);
-            } else if (found != null
-                    && policy.isSuspect(status)
-                    && !NonExpiringLeases.isMember(member)
-                    && isReady(status, found)) {
+            } else if (policy.isSuspect(status) && !NonExpiringLeases.isMember(member)) {
                 if (leasedBy.containsKey(member) && chosen.isEmpty() && failedLongAgo(status)) {
-                    isFree(status, found);
-                    chosen.add(new Chosen(offset, found, false, true));
+                    chosen.add(new Chosen(offset, found, false, true, false));
                     continue;
                 }
                 if (!chosen.isEmpty() || leasedBy.containsKey(member)) {
                     candidates.passOver(offset); // this member gets it after it has settled its other records
                     break;
                 }
-                isFree(status, found);
-                chosen.add(new Chosen(offset, found, true, true));
+                chosen.add(new Chosen(offset, found, true, true, false));
                 occupied.add(member);
                 break;
-            } else if (found != null && isFree(status, found)) {
-                chosen.add(new Chosen(offset, found, false, status.failed() > 0));
+            } else {
+                chosen.add(new Chosen(offset, found, false, status.failed() > 0, false));
+                runHeads.add(offset);
                 bytes += size;
             }
+        }
+        if (policy.isKeyed()) { // half of the room stays free for keys that come later
+            long max = Math.min(terms.followingMax(), Math.min(allowed - chosen.size(), room / 2));
+            chosen.addAll(following(runHeads, Math.min(max, KeyRuns.FOLLOWING_MAX), (bytesMax - bytes) / 2));
         }
         leased += chosen.size();
         if (!chosen.isEmpty()) {
@@ -177,16 +174,71 @@ final class RecordSelector {
         return chosen;
     }
 
-    /** Whether a record must wait until no other one is ready. It holds its key until then. */
-    private boolean defer(long offset, Status status, RecordCache.Found found) {
-        byte[] key = found.record().key();
-        if (key != null && candidates.wasDeferred()) {
-            heldKeys.remove(HeldKeys.hash(key));
+    private static long size(RecordCache.Found found) {
+        return DELIVERY_BYTES + RecordCache.size(found.record());
+    }
+
+    /** Passes over a record, and over the expired ones that follow it in its key. */
+    private void expire(long offset) {
+        expired.add(offset);
+        Iterator<StatusRange> following = heads.following().apply(offset);
+        while (following.hasNext() && !hasExpiredEnough() && expired.size() < Candidates.EXPIRED_RECORDS) {
+            long next = following.next().from();
+            RecordCache.Found found = records.at(next);
+            if (found != null && !ttl.isOver(found)) {
+                return;
+            }
+            expired.add(next);
         }
-        return status.failed() > 0
-                && isReady(status, found)
-                && candidates.defer(offset, status)
-                && isFree(status, found);
+    }
+
+    /** Continues the runs of these heads, in turn. */
+    private List<Chosen> following(List<Long> runHeads, long max, long bytesMax) {
+        List<Chosen> chosen = new ArrayList<>();
+        List<Iterator<StatusRange>> runs = max <= 0
+                ? List.of()
+                : runHeads.stream().map(heads.following()::apply).toList();
+        long bytes = 0;
+        for (int place = 1; !runs.isEmpty(); place++) {
+            List<Iterator<StatusRange>> longer = new ArrayList<>();
+            for (Iterator<StatusRange> run : runs) {
+                Chosen next = chosen.size() < max && run.hasNext() ? follower(run.next(), place) : null;
+                if (next != null && bytes + size(next.found()) <= bytesMax) {
+                    bytes += size(next.found());
+                    chosen.add(next);
+                    longer.add(run);
+                }
+            }
+            runs = longer;
+        }
+        return chosen;
+    }
+
+    /**
+     * Null if the run ends before this record. Each delivery of a record halves the run that it can join, so the failures of others return it
+     * nine times at most.
+     */
+    private @Nullable Chosen follower(StatusRange record, int place) {
+        Status status = record.status();
+        if (place > KeyRuns.FOLLOWING_MAX >> Math.min(status.delivered(), Integer.SIZE - 1)
+                || policy.isSuspect(status)) {
+            return null;
+        }
+        RecordCache.Found found = records.at(record.from());
+        return found == null || ttl.isOver(found)
+                ? null
+                : new Chosen(record.from(), found, false, status.failed() > 0, true);
+    }
+
+    /** Why there may be records although a member has got none; null if there are none. */
+    @Nullable
+    Refusal unfinishedSearch() {
+        return hasRunOut ? heads.unfinished() : null;
+    }
+
+    /** The offset to which the cursor must move, so that the search for free keys continues; 0 if it need not move. */
+    long cursorForSearch() {
+        return hasRunOut ? heads.cursor() : 0;
     }
 
     /** Each expired record may become a dead letter, and one entry makes only so many. */
@@ -220,39 +272,9 @@ final class RecordSelector {
         return occupied.contains(member);
     }
 
-    private void holdLeasedKeys() {
-        for (StatusRange run : leases) {
-            for (long offset = run.from(); offset < run.to(); offset++) {
-                RecordCache.Found found = records.at(offset);
-                byte[] key = found == null ? null : found.record().key();
-                if (key != null) {
-                    heldKeys.add(HeldKeys.hash(key));
-                }
-            }
-        }
-        leases = List.of();
-    }
-
     private boolean failedLongAgo(Status status) {
         Status.Failure failure = status.failure();
         return failure != null && wallMs - failure.lastMs() > ALONE_PATIENCE_MS;
-    }
-
-    /** Whether the record could be delivered now. Changes nothing. */
-    private boolean isReady(Status status, RecordCache.Found found) {
-        byte[] key = found.record().key();
-        return status.phase() == RunPhase.RUN_PHASE_READY
-                && (!policy.isKeyed() || key == null || !heldKeys.contains(HeldKeys.hash(key)));
-    }
-
-    /** Whether the record can be delivered now. Marks its key as held, so that later records of the key wait. */
-    private boolean isFree(Status status, RecordCache.Found found) {
-        boolean ready = status.phase() == RunPhase.RUN_PHASE_READY;
-        byte[] key = found.record().key();
-        if (!policy.isKeyed() || key == null) {
-            return ready;
-        }
-        return !policy.letsPass(status) && heldKeys.add(HeldKeys.hash(key)) && ready;
     }
 
     /** Offsets that {@link #take} passed over because their time to live has expired or the log no longer has them. */

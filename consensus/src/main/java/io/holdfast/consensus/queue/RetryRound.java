@@ -16,7 +16,9 @@ record RetryRound(long from, int retries, int others) {
     RetryRound after(List<RecordSelector.Chosen> delivered) {
         RetryRound round = this;
         for (RecordSelector.Chosen one : delivered) {
-            round = one.hasFailed() ? round.afterRetry(one.offset()) : round.afterOther();
+            if (!one.follows()) { // a run has one turn
+                round = one.hasFailed() ? round.afterRetry(one.offset()) : round.afterOther();
+            }
         }
         return round;
     }

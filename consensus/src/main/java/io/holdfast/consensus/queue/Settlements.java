@@ -88,6 +88,7 @@ final class Settlements {
         fill(answers, range.getFrom(), result.getDoneList(), offset -> done(offset, leaseId));
         fill(answers, range.getFrom(), result.getFrozenList(), offset -> frozen(offset, leaseId));
         fill(answers, range.getFrom(), result.getAtLimitList(), offset -> totalReached(offset, leaseId, policy));
+        fill(answers, range.getFrom(), result.getEarlyList(), Settlements::early);
         return answers;
     }
 
@@ -120,6 +121,13 @@ final class Settlements {
                 ErrorReason.ERROR_REASON_LEASE_LOST,
                 "commit or abort the transaction that has accepted offset " + offset + ": lease " + leaseId
                         + " takes no other settlement");
+    }
+
+    private static Refusal early(long offset) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                "accept the earlier records of its key first, and then offset " + offset + " again",
+                Map.of(Refusal.OUT_OF_ORDER, "true"));
     }
 
     private static Refusal totalReached(long offset, long leaseId, QueuePolicy policy) {

@@ -85,7 +85,12 @@ public final class SinglePartition implements Closeable {
                 System::currentTimeMillis,
                 timer,
                 new PartitionComponents(
-                        new QueueResources(null, new RecordCache(MemoryShare.of(1)), timer, (task, delay) -> {}),
+                        new QueueResources(
+                                null,
+                                new RecordCache(MemoryShare.of(1)),
+                                MemoryShare.of(1 << 20),
+                                timer,
+                                (task, delay) -> {}),
                         new ConsumerGroupResources(
                                 new OneTopic(),
                                 timer,

@@ -87,6 +87,7 @@ final class FakePartition implements QueuePartition {
     long damaged = -1;
 
     long term = 1;
+    long reads;
     private long appliedIndex;
 
     /** First offset that was appended after any time that is asked for. */
@@ -257,6 +258,7 @@ final class FakePartition implements QueuePartition {
 
     @Override
     public LogSlice read(long from, long untilOffset, int bytesMax) {
+        reads++;
         long offset = from;
         while (offset < stableOffset() && keys.get((int) offset) == null) {
             offset++;

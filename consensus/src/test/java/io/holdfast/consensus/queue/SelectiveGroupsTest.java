@@ -313,7 +313,12 @@ class SelectiveGroupsTest {
         Deque<Runnable> tasks = new ArrayDeque<>();
         QueueCoordinator stepwise = new QueueCoordinator(
                 partition,
-                new QueueResources(queues, new RecordCache(MemoryShare.of(1 << 20)), tasks::add, queues.timer),
+                new QueueResources(
+                        queues,
+                        new RecordCache(MemoryShare.of(1 << 20)),
+                        MemoryShare.of(1 << 20),
+                        tasks::add,
+                        queues.timer),
                 () -> 0);
 
         CompletableFuture<List<LeasedRecord>> leased =

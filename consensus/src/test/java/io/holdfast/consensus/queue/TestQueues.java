@@ -25,6 +25,7 @@ final class TestQueues implements QueuePolicies {
 
     final FakePartition partition = new FakePartition();
     final ManualTimer timer = new ManualTimer();
+    final MemoryShare keyMemory = MemoryShare.of(64 << 20);
     QueueOrder order = QueueOrder.QUEUE_ORDER_UNORDERED;
     QueuePriority priority = QueuePriority.QUEUE_PRIORITY_IGNORED;
     int failuresMax = 5;
@@ -45,7 +46,7 @@ final class TestQueues implements QueuePolicies {
 
     final QueueCoordinator coordinator = new QueueCoordinator(
             partition,
-            new QueueResources(this, new RecordCache(MemoryShare.of(1 << 20)), Runnable::run, timer),
+            new QueueResources(this, new RecordCache(MemoryShare.of(1 << 20)), keyMemory, Runnable::run, timer),
             () -> 0);
 
     @Override
@@ -106,6 +107,10 @@ final class TestQueues implements QueuePolicies {
 
     CompletableFuture<List<LeasedRecord>> acquire(String member, int max) {
         return coordinator.acquire(GROUP, member, new AcquireTerms(max, 1 << 20, 0), true);
+    }
+
+    CompletableFuture<List<LeasedRecord>> acquireRuns(String member, int max) {
+        return coordinator.acquire(GROUP, member, new AcquireTerms(max, 1 << 20, 0).withFollowing(max), true);
     }
 
     /** Waits for records. */

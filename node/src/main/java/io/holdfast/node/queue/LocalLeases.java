@@ -116,6 +116,7 @@ final class LocalLeases {
                                 request.getMember(),
                                 new AcquireTerms(
                                                 recordsMax, bytesMax, request.getLeaseMs(), request.getRecordBytesMax())
+                                        .withFollowing(request.getFollowingMax())
                                         .withCredit(
                                                 credit(group, partition, request.getCredit(), request.getLeaseMs())),
                                 // With several partitions, another one may have records at once.
@@ -152,6 +153,7 @@ final class LocalLeases {
                 .setDeliveryCount(leased.delivered())
                 .setFailureCount(leased.failed())
                 .setAlone(leased.alone())
+                .setFollows(leased.follows())
                 .setLeaseTotalMax(Durations.fromMillis(QueuePolicy.leaseTotalMaxMs(group.getConfig())))
                 .build();
     }

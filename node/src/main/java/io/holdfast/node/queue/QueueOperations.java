@@ -1,5 +1,6 @@
 package io.holdfast.node.queue;
 
+import com.google.common.primitives.UnsignedInts;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -132,6 +133,11 @@ public final class QueueOperations implements ReceiveCall.Queues {
                 .setRecordsMax(Math.max(1, request.getRecordsMax()))
                 .setBytesMax(request.getBytesMax() == 0 ? BYTES_DEFAULT : Math.min(request.getBytesMax(), BYTES_MAX))
                 .setLeaseMs(Durations.toMillis(request.getLease()))
+                // An older leader would not keep the order within a run.
+                .setFollowingMax(
+                        node.state().image().supports(FeatureLevel.THIRD)
+                                ? UnsignedInts.min(request.getFollowingMax(), request.getRecordsMax())
+                                : 0)
                 .build();
         return polls.poll(context, acquire, group, partitions, until).thenApply(deliveries -> {
             // Each partition returns at least one record, however large.

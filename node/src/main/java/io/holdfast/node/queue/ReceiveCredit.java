@@ -39,6 +39,8 @@ final class ReceiveCredit {
         long bytesMax = open.getBytesMax() == 0 ? QueueOperations.BYTES_DEFAULT : open.getBytesMax();
         return open.toBuilder()
                 .setRecordsMax((int) Math.min(recordsMax, records))
+                // Runs that do not proceed must leave credit for other keys.
+                .setFollowingMax((int) Math.min(Integer.toUnsignedLong(open.getFollowingMax()), records / 2))
                 .setBytesMax(boundsBytes ? Math.min(bytesMax, bytes) : bytesMax)
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.holdfast.node.request;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
@@ -67,6 +68,7 @@ final class ItemAttempts<T, R> {
 
     private static boolean isWorthAnotherAttempt(ItemError error) {
         return error.getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
+                && !error.containsMetadata(Refusal.OUT_OF_ORDER)
                 && (error.getReason() == ErrorReason.ERROR_REASON_NOT_LEADER
                         || error.getReason() == ErrorReason.ERROR_REASON_UNAVAILABLE);
     }

@@ -89,7 +89,12 @@ class LocalReplicasTest {
                 System::currentTimeMillis,
                 timer,
                 new PartitionComponents(
-                        new QueueResources(null, new RecordCache(MemoryShare.of(1)), timer, (task, delay) -> {}),
+                        new QueueResources(
+                                null,
+                                new RecordCache(MemoryShare.of(1)),
+                                MemoryShare.of(1 << 20),
+                                timer,
+                                (task, delay) -> {}),
                         new ConsumerGroupResources(
                                 null, timer, 100, MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {})),

@@ -124,6 +124,7 @@ public final class MovingNode implements Closeable {
                         new QueueResources(
                                 new ImagePolicies(state, new ParentGates(state)),
                                 new RecordCache(MemoryShare.of(1)),
+                                MemoryShare.of(1 << 20),
                                 timer,
                                 (task, delay) -> {}),
                         new ConsumerGroupResources(

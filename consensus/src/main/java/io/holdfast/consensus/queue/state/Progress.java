@@ -23,6 +23,7 @@ final class Progress {
     private final RangeSet<Long> gaps = TreeRangeSet.create();
     private long floor;
     private long next;
+    private Object epoch = new Object();
 
     Progress(long startOffset) {
         floor = startOffset;
@@ -87,6 +88,7 @@ final class Progress {
 
     /** Makes a settled record ready again. */
     void reopen(long offset) {
+        epoch = new Object();
         if (offset < floor) {
             runs.set(offset, floor, Status.DONE);
             floor = offset;
@@ -96,6 +98,7 @@ final class Progress {
 
     /** Continues at this offset as if no record had been delivered. */
     void restart(long offset) {
+        epoch = new Object();
         runs.clear();
         gaps.clear();
         floor = offset;
@@ -131,6 +134,10 @@ final class Progress {
 
     long next() {
         return next;
+    }
+
+    Object epoch() {
+        return epoch;
     }
 
     StatusMap runs() {

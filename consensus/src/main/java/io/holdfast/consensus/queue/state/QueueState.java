@@ -489,6 +489,11 @@ public final class QueueState {
         return progress.next();
     }
 
+    /** Stays the same object while all settled records stay settled. Not replicated. */
+    public Object epoch() {
+        return progress.epoch();
+    }
+
     public StatusMap runs() {
         return progress.runs();
     }

@@ -48,6 +48,13 @@ public final class StatusMap {
         return Collections.unmodifiableCollection(runs.values());
     }
 
+    /** The ranges that end after this offset, by offset. */
+    public Collection<StatusRange> from(long offset) {
+        StatusRange first = at(offset);
+        return Collections.unmodifiableCollection(
+                runs.tailMap(first == null ? offset : first.from()).values());
+    }
+
     public int size() {
         return runs.size();
     }

@@ -7,9 +7,12 @@ import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.pubsub.project.ProjectSubscription;
 import io.holdfast.protocols.pubsub.resource.RangeChecks;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.SettleRequest;
+import io.holdfast.v1.SettleResponse;
+import io.holdfast.v1.SettleResult;
 import io.holdfast.v1.Settlement;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -72,6 +75,18 @@ final class Acknowledgements {
         }
         return operations
                 .call(context, QueueServiceGrpc.getSettleMethod(), request.build())
-                .thenApply(response -> new AckResults(ids, response.getResultsList()));
+                .thenApply(response -> new AckResults(ids, results(response, subscription)));
+    }
+
+    /** A nack also returns the later messages of its ordering key. Their own nacks then find no lease, but have not failed. */
+    private List<SettleResult> results(SettleResponse response, ProjectSubscription subscription) {
+        List<SettleResult> results = new ArrayList<>(response.getResultsList());
+        for (int i = 0; i < results.size() && subscription.keepsKeysInOrder(); i++) {
+            if (request.getSettlements(i).getOutcome() == Outcome.OUTCOME_RETRY
+                    && results.get(i).getError().getReason() == ErrorReason.ERROR_REASON_LEASE_LOST) {
+                results.set(i, SettleResult.getDefaultInstance());
+            }
+        }
+        return results;
     }
 }

@@ -34,7 +34,8 @@ final class SubscriptionPolls {
                 .setTopic(subscription.topic().name())
                 .setGroup(subscription.group())
                 .setMember("pubsub-" + client)
-                .setRecordsMax(MESSAGES_MAX);
+                .setRecordsMax(MESSAGES_MAX)
+                .setFollowingMax(MESSAGES_MAX);
     }
 
     static List<ReceivedMessage> messages(ProjectSubscription subscription, PollResponse response) {
