@@ -1,24 +1,25 @@
 #!/bin/sh
-# Measures the gateway for Google Pub/Sub on three nodes, and prints tables. Needs a JDK. Takes about 8 minutes.
+# Measures the gateway for Google Pub/Sub on three nodes, and prints tables. Needs a JDK. Takes about 10 minutes.
 #
 #   bench/pubsub.sh
 #   PARTS="rates filter" ROUNDS=5 bench/pubsub.sh
 #
 # rates    Google's Java client beside Holdfast's producer and queue worker. They publish with at most 10,000 unconfirmed messages, and
 #          they receive and acknowledge a backlog of MESSAGES (2000000). Google's client uses the first node. It runs with its default
-#          settings, and "tuned": with batches of 1,000 messages and 20,000 outstanding ones. The worker has Google's 5 threads. It holds its
-#          default of 100 messages, Google's 1,000, or 20,000.
+#          settings, and "tuned": with batches of 1,000 messages and 20,000 outstanding ones. The worker has Google's 5 threads. It finds its
+#          own window, or holds Google's 1,000 messages, or 20,000.
+# key      Both clients with their defaults receive a backlog that has one ordering key.
 # filter   A producer and a worker at full speed, with and without a second group that consumes one record in 1,000 by a filter.
 # backlog  The memory of the nodes while a slow subscriber works on each of BACKLOGS ("1000000 10000000") messages of 16 bytes.
 #
 # Each load runs for WARM_SECONDS (20). Then the loads of a table take turns for ROUNDS (3) of SECONDS_EACH (5); the table has the medians.
 # Other variables: PARTITIONS (3), MESSAGE_BYTES (128), BENCH_WORK (folder for all data).
 . "$(dirname "$0")/lib.sh"
-parts=${PARTS:-rates filter backlog}
+parts=${PARTS:-rates key filter backlog}
 for part in $parts; do
   case $part in
-    rates | filter | backlog) ;;
-    *) echo "there is no part $part: choose from rates, filter and backlog" >&2; exit 2 ;;
+    rates | key | filter | backlog) ;;
+    *) echo "there is no part $part: choose from rates, key, filter and backlog" >&2; exit 2 ;;
   esac
 done
 

@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import static io.holdfast.chaos.PubSubProject.ackIds;
 import static io.holdfast.chaos.PubSubProject.assertCode;
 import static io.holdfast.chaos.PubSubProject.message;
 import static io.holdfast.chaos.PubSubProject.texts;
@@ -80,6 +81,36 @@ class PubSubPoliciesIT extends PubSubCluster {
             taken.addAll(project.take(subscription, 1));
         }
         assertThat(taken).containsExactly("first", "second");
+    }
+
+    @Test
+    void shouldRepeatAcknowledgedMessagesOfAKeyAfterAnEarlierNack() {
+        String subscription = subscribe(settings -> settings.setEnableMessageOrdering(true));
+        List<ReceivedMessage> run = pullRun(subscription);
+
+        project.subscriptions.acknowledge(subscription, ackIds(List.of(run.get(0), run.get(2))));
+        setDeadline(subscription, run.subList(1, 2), 0);
+
+        assertThat(project.take(subscription, 3)).isEqualTo(values(4).subList(1, 4));
+    }
+
+    @Test
+    void shouldTakeANackForEachMessageOfAKeyWithExactlyOnce() {
+        String subscription =
+                subscribe(settings -> settings.setEnableMessageOrdering(true).setEnableExactlyOnceDelivery(true));
+
+        setDeadline(subscription, pullRun(subscription), 0);
+
+        assertThat(project.take(subscription, 4)).isEqualTo(values(4));
+    }
+
+    private List<ReceivedMessage> pullRun(String subscription) {
+        project.publish(
+                topic,
+                values(4).stream()
+                        .map(text -> message(text).setOrderingKey("a"))
+                        .toList());
+        return project.pull(subscription, 4);
     }
 
     @Test

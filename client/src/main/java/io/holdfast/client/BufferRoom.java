@@ -30,6 +30,11 @@ final class BufferRoom {
         return told;
     }
 
+    /** Whether the server may have no credit. */
+    synchronized boolean isNearlyFull() {
+        return held + untold >= bytesMax;
+    }
+
     /** Returns the credit for a new stream. It is at least 1, because 0 would mean no limit. */
     synchronized long tellAgain() {
         long told = Math.max(1, bytesMax - held);

@@ -201,7 +201,7 @@ public final class HoldfastClient implements AutoCloseable {
 
     /** Creates a member of a queue group. The caller settles the records. */
     public QueueConsumer newQueueConsumer(QueueSettings settings) {
-        QueueConsumer consumer = new QueueConsumer(settings, connections, routes, timer, callbacks);
+        QueueConsumer consumer = new QueueConsumer(settings, null, false, connections, routes, timer, callbacks);
         consumers.add(consumer::isClosed, consumer::close);
         return consumer;
     }
@@ -238,8 +238,16 @@ public final class HoldfastClient implements AutoCloseable {
     }
 
     private QueueWorker worker(QueueSettings settings, int threads, QueueWorker.Processing processing) {
-        QueueConsumer consumer = new QueueConsumer(settings, connections, routes, timer, callbacks);
-        QueueWorker worker = new QueueWorker(consumer, threads, processing, timer, callbacks);
+        PrefetchWindow window = new PrefetchWindow(threads);
+        QueueConsumer consumer = new QueueConsumer(
+                settings,
+                settings.adaptsPrefetch() ? window : null,
+                processing.takesRuns(),
+                connections,
+                routes,
+                timer,
+                callbacks);
+        QueueWorker worker = new QueueWorker(consumer, threads, window, processing, timer, callbacks);
         consumers.add(worker::isClosed, worker::close);
         return worker;
     }

@@ -5,6 +5,8 @@ import io.holdfast.client.grpc.RecordMessages;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PollResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,21 +33,31 @@ public final class QueueConsumer implements AutoCloseable {
 
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
 
+    /** A worker can give up a record that has waited this long for its handler. */
+    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
     private final QueueSettings settings;
+    /** Null for a fixed prefetch. */
+    private final @Nullable PrefetchWindow window;
+
     private final QueueStream stream;
     private final RoutingCache routes;
     private final long begunNanos = System.nanoTime();
     private final LinkedBlockingQueue<QueueDelivery> buffer = new LinkedBlockingQueue<>();
+    private final WaitingRuns runs = new WaitingRuns();
     private final BufferRoom bytes = new BufferRoom(BUFFER_BYTES_MAX);
     /** Records that are leased here and not settled, including buffered ones. */
     private final Set<QueueDelivery> held = ConcurrentHashMap.newKeySet();
     /** Records whose leases are being extended. */
     private final Set<QueueDelivery> extending = ConcurrentHashMap.newKeySet();
 
-    /** Records settled since the server last got credit. */
+    /** Credit that the server has not got yet. Below 0 after the prefetch has shrunk. */
     private final AtomicInteger room = new AtomicInteger();
 
-    private final int roomWorthSaying;
+    /** Changes under the lock of the stream. */
+    private volatile int prefetch;
+
+    private volatile int roomWorthSaying;
     private final ScheduledFuture<?> checks;
     private volatile @Nullable HoldfastException failure;
     private final Closing closer;
@@ -58,6 +70,8 @@ public final class QueueConsumer implements AutoCloseable {
 
     QueueConsumer(
             QueueSettings settings,
+            @Nullable PrefetchWindow window,
+            boolean takesRuns,
             Connections connections,
             RoutingCache routes,
             ScheduledExecutorService timer,
@@ -65,7 +79,9 @@ public final class QueueConsumer implements AutoCloseable {
         this.settings = settings;
         this.routes = routes;
         closer = new Closing(callbacks);
-        roomWorthSaying = Math.max(1, settings.prefetch() / 8);
+        this.window = window;
+        prefetch = window == null ? settings.prefetch() : window.resize(begunNanos);
+        roomWorthSaying = Math.max(1, prefetch / 8);
         stream = new QueueStream(settings, connections, routes, timer, callbacks, new QueueStream.Listener() {
             @Override
             public void deliveries(PollResponse response) {
@@ -74,10 +90,15 @@ public final class QueueConsumer implements AutoCloseable {
 
             @Override
             public int creditAtStart() {
-                int free = Math.max(0, settings.prefetch() - held.size());
-                boolean takesNone = closing || paused;
-                room.set(takesNone ? free : 0);
-                return takesNone ? 0 : free;
+                int free = prefetch - held.size();
+                int credit = closing || paused ? 0 : Math.max(0, free);
+                room.set(free - credit);
+                return credit;
+            }
+
+            @Override
+            public boolean takesRuns() {
+                return takesRuns;
             }
 
             @Override
@@ -95,18 +116,28 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     private void take(PollResponse response) {
+        List<QueueDelivery> all = new ArrayList<>();
         for (Delivery delivery : response.getDeliveriesList()) {
             QueueDelivery leased =
                     new QueueDelivery(this, RecordMessages.fromProto(settings.topic(), delivery.getRecord()), delivery);
             held.add(leased);
             bytes.add(leased.sizeInBytes());
-            if (closing || paused) {
-                taken(leased);
-                leased.release();
-            } else {
-                buffer.add(leased);
-            }
+            all.add(leased);
         }
+        runs.add(all).forEach(this::offer);
+    }
+
+    private void offer(QueueDelivery delivery) {
+        if (closing || paused) {
+            release(delivery);
+        } else {
+            buffer.add(delivery);
+        }
+    }
+
+    private void release(QueueDelivery unread) {
+        taken(unread);
+        unread.release();
     }
 
     /** Called when a record leaves the buffer. */
@@ -161,6 +192,7 @@ public final class QueueConsumer implements AutoCloseable {
     private void drop(QueueDelivery unread) {
         taken(unread);
         settled(unread);
+        runs.removeRunOf(unread).forEach(this::release);
     }
 
     private boolean isAbandoned() {
@@ -185,21 +217,47 @@ public final class QueueConsumer implements AutoCloseable {
     private void resume() {
         paused = false;
         if (!closing) {
-            stream.credit(room.getAndSet(0), 0);
+            sendCredit();
         }
     }
 
+    private void sendCredit() {
+        stream.credit(Math.max(0, room.getAndUpdate(free -> Math.min(0, free))), 0);
+    }
+
     private void releaseBuffered() {
+        runs.removeRuns(any -> true).forEach(this::release);
         QueueDelivery unread = buffer.poll();
         while (unread != null) {
-            taken(unread);
-            unread.release();
+            release(unread);
             unread = buffer.poll();
         }
     }
 
     CompletableFuture<Void> settle(Settlement settlement) {
         return stream.settle(QueueMessages.toProto(settlement));
+    }
+
+    /** Ends a lease. The run of its record continues only after an accept in time. */
+    CompletableFuture<Void> settle(QueueDelivery delivery, Settlement settlement) {
+        long now = System.nanoTime();
+        CompletableFuture<Void> result = settle(settlement);
+        QueueDelivery next = settlement.outcome() == Settlement.Outcome.ACCEPT && !delivery.hasEnded(now)
+                ? runs.removeNext(delivery)
+                : null;
+        if (next == null) {
+            runs.removeRunOf(delivery).forEach(this::release);
+        } else {
+            offer(next);
+        }
+        return result.whenComplete((ok, why) -> {
+            if (why != null) {
+                runs.removeRunOf(delivery).forEach(this::release);
+            } else if (window != null) {
+                window.settlementTook(System.nanoTime() - now);
+            }
+            settled(delivery);
+        });
     }
 
     /** Called when a record is settled or lost. Sends credit for several records at a time, but before the server has none left. */
@@ -209,22 +267,25 @@ public final class QueueConsumer implements AutoCloseable {
         }
         int free = room.incrementAndGet();
         if (!paused && (free >= roomWorthSaying || held.isEmpty())) {
-            stream.credit(room.getAndSet(0), 0);
+            sendCredit();
         }
     }
 
     private void check() {
         stream.checkAlive();
+        if (window != null) {
+            resize(window.resize(System.nanoTime()));
+        }
         if (isAbandoned()) {
             pause(); // also if it is paused, because a record may have arrived at the same moment
-        } else if (!paused && !closing && held.isEmpty()) {
-            stream.credit(room.getAndSet(0), 0); // a stream that started during the pause has no credit
+        } else if (!paused && !closing && (held.isEmpty() || window != null)) {
+            sendCredit(); // a stream that started during the pause has no credit
         }
         long now = System.nanoTime();
+        checkRuns(now);
         for (QueueDelivery delivery : buffer) {
             if (delivery.isHalfOver(now) && !delivery.canBeExtended() && buffer.remove(delivery)) {
-                taken(delivery);
-                delivery.release();
+                release(delivery);
             } else {
                 extendIfDue(delivery, now);
             }
@@ -236,6 +297,30 @@ public final class QueueConsumer implements AutoCloseable {
         }
     }
 
+    /** Also releases the buffer to other members if the handlers have become too slow for it. */
+    private void resize(int size) {
+        synchronized (stream) {
+            room.addAndGet(size - prefetch);
+            prefetch = size;
+        }
+        roomWorthSaying = Math.max(1, size / 8);
+        QueueDelivery oldest = buffer.peek();
+        if (oldest != null && buffer.size() > size && System.nanoTime() - oldest.arrivedNanos() > WAIT_NANOS_MAX) {
+            stream.withdrawCredit();
+            releaseBuffered();
+        }
+    }
+
+    /** Slow runs must not use up the prefetch while a thread could process other keys. */
+    private void checkRuns(long nowNanos) {
+        boolean needsRoom = polling.get() > 0 && (held.size() + roomWorthSaying > prefetch || bytes.isNearlyFull());
+        runs.removeRuns(waiting -> (needsRoom && nowNanos - waiting.arrivedNanos() > WAIT_NANOS_MAX)
+                        || waiting.hasEnded(nowNanos)
+                        || (waiting.isHalfOver(nowNanos) && !waiting.canBeExtended()))
+                .forEach(this::release);
+        runs.all().forEach(waiting -> extendIfDue(waiting, nowNanos));
+    }
+
     /** Extends a lease if half of it is over and it can be extended. */
     void extendIfDue(QueueDelivery delivery, long nowNanos) {
         if (!delivery.isSettled()
@@ -244,8 +329,11 @@ public final class QueueConsumer implements AutoCloseable {
                 && extending.add(delivery)) {
             delivery.extend().whenComplete((ok, why) -> {
                 extending.remove(delivery);
-                if (why != null && delivery.canBeExtended() && buffer.remove(delivery)) {
-                    drop(delivery);
+                if (why != null && delivery.canBeExtended()) {
+                    runs.removeRunOf(delivery).forEach(this::release);
+                    if (buffer.remove(delivery)) {
+                        drop(delivery);
+                    }
                 }
             });
         }

@@ -22,6 +22,7 @@ public final class QueueDelivery {
     private final Delivery delivery;
 
     private final int sizeInBytes;
+    private final long arrivedNanos;
     private volatile long leaseEndNanos;
     /** An extension cannot go beyond this time. */
     private volatile long latestEndNanos;
@@ -30,6 +31,8 @@ public final class QueueDelivery {
     private volatile boolean returned;
 
     private volatile boolean settled;
+    /** The first record of its run: see {@link WaitingRuns}. */
+    private volatile QueueDelivery first = this;
 
     QueueDelivery(QueueConsumer consumer, ReceivedRecord record, Delivery delivery) {
         this.consumer = consumer;
@@ -37,6 +40,7 @@ public final class QueueDelivery {
         this.delivery = delivery.toBuilder().clearRecord().build();
         sizeInBytes = delivery.getSerializedSize();
         long now = System.nanoTime();
+        arrivedNanos = now;
         leaseEndNanos = now + leaseNanos();
         latestEndNanos =
                 now + (delivery.hasLeaseTotalMax() ? Durations.toNanos(delivery.getLeaseTotalMax()) : NO_LIMIT);
@@ -49,6 +53,23 @@ public final class QueueDelivery {
     /** Size of the record as it was sent. */
     int sizeInBytes() {
         return sizeInBytes;
+    }
+
+    /** Whether it came together with an earlier record of its key. */
+    boolean follows() {
+        return delivery.getFollows();
+    }
+
+    void joinRunOf(QueueDelivery earlier) {
+        first = earlier;
+    }
+
+    QueueDelivery firstOfRun() {
+        return first;
+    }
+
+    long arrivedNanos() {
+        return arrivedNanos;
     }
 
     /** Identifies the lease. Another delivery of the same record has another token. */
@@ -114,8 +135,7 @@ public final class QueueDelivery {
 
     private CompletableFuture<Void> settle(Settlement.Outcome outcome, @Nullable Duration delay, String reason) {
         settled = true;
-        return consumer.settle(settlement(outcome, delay, reason))
-                .whenComplete((ok, failure) -> consumer.settled(this));
+        return consumer.settle(this, settlement(outcome, delay, reason));
     }
 
     private Settlement settlement(Settlement.Outcome outcome, @Nullable Duration delay, String reason) {

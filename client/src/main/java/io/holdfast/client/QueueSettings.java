@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param partitions only these partitions; empty for all
  * @param createWith creates the group with this configuration if it does not exist. null: the consumer then fails with GROUP_NOT_FOUND.
  *     If it has subjects and the group has others, the consumer fails with INVALID_REQUEST
+ * @param adaptsPrefetch whether a {@link QueueWorker} ignores {@code prefetch}. It then holds one record for each thread, and up to 2,000 more
+ *     if its handlers are quick. True unless you set {@code prefetch}
  */
 public record QueueSettings(
         String topic,
@@ -24,13 +26,27 @@ public record QueueSettings(
         @Nullable Duration lease,
         Duration pollTimeout,
         List<Integer> partitions,
-        @Nullable QueueGroupConfig createWith) {
+        @Nullable QueueGroupConfig createWith,
+        boolean adaptsPrefetch) {
 
     public QueueSettings {
         partitions = List.copyOf(partitions);
         if (pollTimeout.isNegative() || pollTimeout.isZero()) {
             throw new IllegalArgumentException("pollTimeout must be positive");
         }
+    }
+
+    /** With a fixed prefetch. */
+    public QueueSettings(
+            String topic,
+            String group,
+            String member,
+            int prefetch,
+            @Nullable Duration lease,
+            Duration pollTimeout,
+            List<Integer> partitions,
+            @Nullable QueueGroupConfig createWith) {
+        this(topic, group, member, prefetch, lease, pollTimeout, partitions, createWith, false);
     }
 
     /** All partitions, with a generated member name. The group is created with the cluster's defaults if it does not exist. */
@@ -48,6 +64,7 @@ public record QueueSettings(
         Builder builder = new Builder(topic, group);
         builder.member = member;
         builder.prefetch = prefetch;
+        builder.adaptsPrefetch = adaptsPrefetch;
         builder.lease = lease;
         builder.pollTimeout = pollTimeout;
         builder.partitions = partitions;
@@ -62,6 +79,7 @@ public record QueueSettings(
         private String member = "java-" + ProcessHandle.current().pid() + "-"
                 + UUID.randomUUID().toString().substring(0, 8);
         private int prefetch = 100;
+        private boolean adaptsPrefetch = true;
         private @Nullable Duration lease;
         private Duration pollTimeout = Duration.ofMinutes(5);
         private List<Integer> partitions = List.of();
@@ -80,6 +98,7 @@ public record QueueSettings(
 
         public Builder prefetch(int prefetch) {
             this.prefetch = prefetch;
+            adaptsPrefetch = false;
             return this;
         }
 
@@ -104,7 +123,8 @@ public record QueueSettings(
         }
 
         public QueueSettings build() {
-            return new QueueSettings(topic, group, member, prefetch, lease, pollTimeout, partitions, createWith);
+            return new QueueSettings(
+                    topic, group, member, prefetch, lease, pollTimeout, partitions, createWith, adaptsPrefetch);
         }
     }
 }

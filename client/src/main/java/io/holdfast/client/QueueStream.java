@@ -78,6 +78,9 @@ final class QueueStream {
         /** Called for a new stream. Returns the number of bytes that the server can send in advance. It is more than 0. */
         long bytesAtStart();
 
+        /** Whether the consumer takes several records of a key at a time. */
+        boolean takesRuns();
+
         void failed(HoldfastException failure);
     }
 
@@ -166,6 +169,7 @@ final class QueueStream {
                 .setGroup(settings.group())
                 .setGroupId(groupId)
                 .setMember(settings.member())
+                .setFollowingMax(listener.takesRuns() ? Integer.MAX_VALUE : 0)
                 .addAllPartitions(settings.partitions());
         java.time.Duration lease = settings.lease();
         if (lease != null) {

@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
  * Runs a handler for each record of a queue group, on several threads. It accepts the record when the handler returns, and retries it when
  * the handler throws anything. While the handler runs, it extends the lease up to the group's {@link QueueGroupConfig#leaseTotalMax}; after
  * that, another member gets the record. If all handlers run for longer than the poll timeout of the settings, records that were fetched in
- * advance go to other members. If the process dies, its leases expire and other members get its records. Thread-safe.
+ * advance go to other members. If the process dies, its leases expire and other members get its records.
+ *
+ * <p>In a group with a keyed order, the handlers of a key run one after the other. The next one does not wait until the cluster has stored
+ * the accept, so after a crash several records of a key can come again, in order. Thread-safe.
  */
 public final class QueueWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueWorker.class);
@@ -27,6 +30,7 @@ public final class QueueWorker implements AutoCloseable {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
 
     private final QueueConsumer consumer;
+    private final PrefetchWindow window;
     private final Processing processing;
     private final Closing closer;
     private final List<Thread> threads = new ArrayList<>();
@@ -71,6 +75,11 @@ public final class QueueWorker implements AutoCloseable {
         /** @throws HoldfastException if the worker must stop */
         void process(QueueDelivery delivery);
 
+        /** Whether the worker may lease several records of a key at a time. */
+        default boolean takesRuns() {
+            return true;
+        }
+
         /** Called when the worker is closed. */
         default void close() {}
     }
@@ -87,10 +96,12 @@ public final class QueueWorker implements AutoCloseable {
     QueueWorker(
             QueueConsumer consumer,
             int threadCount,
+            PrefetchWindow window,
             Processing processing,
             ScheduledExecutorService timer,
             Callbacks callbacks) {
         this.consumer = consumer;
+        this.window = window;
         this.processing = processing;
         closer = new Closing(callbacks);
         running = new AtomicInteger(threadCount);
@@ -118,9 +129,11 @@ public final class QueueWorker implements AutoCloseable {
                 if (delivery != null) {
                     Job job = new Job(Thread.currentThread(), delivery);
                     jobs.add(job);
+                    window.handlerStarted(System.nanoTime());
                     try {
                         processing.process(delivery);
                     } finally {
+                        window.handlerEnded(System.nanoTime());
                         jobs.remove(job);
                     }
                 }

@@ -70,6 +70,12 @@ final class TransactionalProcessing implements QueueWorker.Processing {
         }
     }
 
+    /** An accept in a transaction would end the run. */
+    @Override
+    public boolean takesRuns() {
+        return false;
+    }
+
     @Override
     public void close() {
         producers.forEach(Producer::close);

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +25,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Five records are leased at once; the handler fails with the first of them. */
 class QueueWorkerTest {
     private static final int RECORDS = 5;
 
     private final BlockingQueue<Settlement> settled = new LinkedBlockingQueue<>();
+    /** Whether the records are a run of one key. */
+    private volatile boolean isRun;
+
     private ScriptedNode node;
     private HoldfastClient client;
 
@@ -45,7 +51,10 @@ class QueueWorkerTest {
                     poll.addDeliveries(Delivery.newBuilder()
                             .setLeaseToken(ByteString.copyFromUtf8("lease of " + i))
                             .setLease(com.google.protobuf.Duration.newBuilder().setSeconds(30))
-                            .setRecord(StoredRecord.newBuilder().setOffset(i).setRecord(Record.getDefaultInstance())));
+                            .setRecord(StoredRecord.newBuilder()
+                                    .setOffset(i)
+                                    .setRecord(Record.newBuilder().setKey(ByteString.copyFromUtf8("key"))))
+                            .setFollows(isRun && i > 0));
                 }
                 to.onNext(ReceiveResponse.newBuilder().setPoll(poll).build());
             }
@@ -104,6 +113,38 @@ class QueueWorkerTest {
             assertThat(outcomes().values()).containsOnly(Outcome.OUTCOME_ACCEPT);
             assertThat(worker.failure()).isNull();
         }
+    }
+
+    @Test
+    void shouldHandleARunInOrderAndReleaseTheRestAfterAFailure() throws Exception {
+        isRun = true;
+        List<Long> handled = new CopyOnWriteArrayList<>();
+        client.newQueueWorker(QueueSettings.builder("t", "g").prefetch(100).build(), RECORDS, record -> {
+            handled.add(record.offset());
+            if (record.offset() == 2) {
+                throw new IllegalStateException();
+            }
+        });
+
+        assertThat(outcomes().values())
+                .filteredOn(Outcome.OUTCOME_RELEASE::equals)
+                .hasSize(2);
+        assertThat(handled).containsExactly(0L, 1L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReleaseWhatWaitsForASlowHandler(boolean ofOneKey) throws Exception {
+        isRun = ofOneKey;
+        CountDownLatch go = new CountDownLatch(1);
+        client.newQueueWorker(QueueSettings.of("t", "g"), ofOneKey ? 2 : 1, record -> go.await());
+
+        for (int i = 1; i < RECORDS; i++) {
+            assertThat(settled.poll(30, TimeUnit.SECONDS))
+                    .extracting(Settlement::getOutcome)
+                    .isEqualTo(Outcome.OUTCOME_RELEASE);
+        }
+        go.countDown();
     }
 
     /** Others may have time for them. */

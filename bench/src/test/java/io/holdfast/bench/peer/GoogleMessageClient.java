@@ -41,6 +41,10 @@ final class GoogleMessageClient implements MessageClient {
     }
 
     void createSubscription(String topic, String group, String filter) throws IOException {
+        createSubscription(topic, group, filter, false);
+    }
+
+    void createSubscription(String topic, String group, String filter, boolean isOrdered) throws IOException {
         try (SubscriptionAdminClient admin = SubscriptionAdminClient.create(SubscriptionAdminSettings.newBuilder()
                 .setTransportChannelProvider(transport)
                 .setCredentialsProvider(NoCredentialsProvider.create())
@@ -49,6 +53,7 @@ final class GoogleMessageClient implements MessageClient {
                     .setName(SUBSCRIPTIONS + group)
                     .setTopic(TOPICS + topic)
                     .setFilter(filter)
+                    .setEnableMessageOrdering(isOrdered)
                     .build());
         }
     }

@@ -6,7 +6,7 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueSettings;
 import java.util.function.Consumer;
 
-/** Holdfast's producer, and its queue worker with as many threads as Google's subscriber has by default. */
+/** Holdfast's producer, and its queue worker with as many threads as Google's subscriber has by default. A prefetch of 0 is the default. */
 record OwnMessageClient(HoldfastClient client, int prefetch) implements MessageClient {
     private static final int THREADS = 5;
 
@@ -21,8 +21,9 @@ record OwnMessageClient(HoldfastClient client, int prefetch) implements MessageC
 
     @Override
     public Running subscribe(String topic, String group, Runnable handler) {
-        QueueSettings settings =
-                QueueSettings.builder(topic, group).prefetch(prefetch).build();
+        QueueSettings settings = prefetch == 0
+                ? QueueSettings.of(topic, group)
+                : QueueSettings.builder(topic, group).prefetch(prefetch).build();
         return client.newQueueWorker(settings, THREADS, record -> handler.run())::close;
     }
 }

@@ -12,7 +12,6 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
-import io.holdfast.client.QueueSettings;
 import io.holdfast.record.RecordHeader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * The steps of bench/pubsub.sh. Arguments are KEY=VALUE: step (rates, filter or backlog), servers (one address), partitions, size, messages,
+ * The steps of bench/pubsub.sh, and the workers of bench/queues.sh. Arguments are KEY=VALUE: step, servers (one address), partitions, size, messages,
  * running (a file), and those of {@link Rounds}. All groups are created as subscriptions, so they have the same settings for each client.
  */
 @SuppressWarnings("try") // a subscriber only has to run during its block
@@ -77,9 +76,11 @@ final class PubSubLoad {
             PubSubLoad load = new PubSubLoad(client, channel, given);
             switch (given.get("step")) {
                 case "rates" -> load.rates();
+                case "key" -> load.oneKey();
+                case "worker" -> load.workers();
                 case "filter" -> load.filter();
                 case "backlog" -> load.backlog(Path.of(given.get("running")));
-                default -> throw new IllegalArgumentException("step must be rates, filter or backlog");
+                default -> throw new IllegalArgumentException("step must be rates, key, worker, filter or backlog");
             }
         } finally {
             channel.shutdownNow();
@@ -88,9 +89,7 @@ final class PubSubLoad {
 
     private void rates() throws Exception {
         Map<String, MessageClient> clients = new LinkedHashMap<>();
-        clients.put(
-                "Holdfast's client",
-                new OwnMessageClient(client, QueueSettings.of("any", GROUP).prefetch()));
+        clients.put("Holdfast's client", new OwnMessageClient(client, 0));
         clients.put("Google's client", google);
         clients.put("Google's client, tuned", new GoogleMessageClient(channel, true));
         List<String> names = List.copyOf(clients.keySet());
@@ -102,16 +101,45 @@ final class PubSubLoad {
             rounds.compare(
                     "receive and acknowledge",
                     List.copyOf(clients.keySet()),
-                    (name, time) -> receive(clients.get(name), topic.name, time));
+                    (name, time) -> receive(clients.get(name), topic.name, false, time));
         }
         try (Topic topic = new Topic("publish")) {
             rounds.compare("publish", names, (name, time) -> publish(clients.get(name), topic.name, time));
         }
     }
 
+    private void oneKey() throws Exception {
+        MessageClient worker = new OwnMessageClient(client, 0);
+        try (Topic topic = new Topic("key");
+                Producer producer = client.newProducer()) {
+            Semaphore window = new Semaphore(WINDOW);
+            Consumer<Throwable> confirmed = releasing(window);
+            ProducerRecord record = ProducerRecord.of(topic.name, "key".getBytes(UTF_8), message);
+            send(window, sent -> sent < backlog, number -> producer.send(record, (at, why) -> confirmed.accept(why)));
+            rounds.compare(
+                    "one ordering key",
+                    List.of("Google's client", "Holdfast's client"),
+                    (name, time) -> receive(name.startsWith("Google") ? google : worker, topic.name, true, time));
+        }
+    }
+
+    private void workers() throws Exception {
+        try (Topic topic = new Topic("worker")) {
+            fill(topic.name);
+            rounds.compare(
+                    "prefetch of QueueWorker",
+                    List.of("20000", "1000", "default"),
+                    (name, time) -> receive(
+                            new OwnMessageClient(client, name.equals("default") ? 0 : Integer.parseInt(name)),
+                            topic.name,
+                            false,
+                            time));
+        }
+    }
+
     /** Counts from the first message until the time is over or the backlog is empty. */
-    private Sample receive(MessageClient with, String topic, Duration time) throws Exception {
-        google.createSubscription(topic, GROUP, "");
+    private Sample receive(MessageClient with, String topic, boolean isOrdered, Duration time) throws Exception {
+        google.createSubscription(topic, GROUP, "", isOrdered);
         client.queueGroups().seek(topic, GROUP, List.of(), Position.earliest());
         CountDownLatch left = new CountDownLatch(backlog);
         CountDownLatch first = new CountDownLatch(1);
