@@ -82,11 +82,4 @@ public interface Replica {
      * @return cancels the wait; has no effect after {@code wake} has run
      */
     Runnable whenReadable(long offset, Runnable wake);
-
-    /**
-     * Has the leader tell this replica of each commit at once, as it does while a reader waits. This does not postpone hibernation.
-     *
-     * @return ends the demand
-     */
-    Runnable demandCommits();
 }

@@ -407,11 +407,6 @@ public final class PartitionReplica implements Replica {
         return ends.applied().whenPassed(offset, wake);
     }
 
-    @Override
-    public Runnable demandCommits() {
-        return ends.demand().hold();
-    }
-
     /** Number of reads that wait for records of this replica. */
     public int waiters() {
         return ends.waiters();
