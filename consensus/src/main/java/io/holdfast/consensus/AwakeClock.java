@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class AwakeClock {
     /** The longest step. If the clock is read less often, it runs slow. */
-    private static final long STEP_MS_MAX = 500;
+    public static final long STEP_MS_MAX = 500;
 
     private long ms;
     private long lookedNanos;

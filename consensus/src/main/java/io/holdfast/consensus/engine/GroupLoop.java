@@ -355,6 +355,9 @@ final class GroupLoop implements Closeable {
         boolean isBusy = !touched.isEmpty() || !afterFlush.isEmpty();
         links.sockets().poll(isBusy ? 0 : tickAtMs - System.nanoTime() / 1_000_000, tasks::isEmpty);
         nowMs = System.nanoTime() / 1_000_000;
+        if (nowMs >= tickAtMs) { // before the tasks, which can include the ticks of groups
+            links.nodes().excludePause(tickedAtMs, nowMs);
+        }
         links.beginTurn(this::touch);
         runTasks();
         if (nowMs >= tickAtMs) {

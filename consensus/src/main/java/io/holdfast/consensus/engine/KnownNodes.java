@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.AwakeClock;
 import io.holdfast.consensus.raft.Peer;
 import java.util.Collection;
 import java.util.Map;
@@ -9,6 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class KnownNodes {
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
     private final Map<String, Long> heard = new ConcurrentHashMap<>();
+
+    /** End of the last pause that was excluded. Guarded by this object. */
+    private long pauseEndMs = Long.MIN_VALUE;
 
     /** Learns the addresses of these nodes. */
     void know(Collection<Peer> peers) {
@@ -41,7 +45,19 @@ final class KnownNodes {
         heard.put(name, System.nanoTime() / 1_000_000);
     }
 
-    /** Time at which that node was last heard from; very early if never. */
+    /**
+     * A loop could not read between these times, so that is no silence of the other nodes. A short part still counts, so that even a node
+     * that is always slow notices when it is cut off.
+     */
+    synchronized void excludePause(long fromMs, long untilMs) {
+        long pauseMs = untilMs - Math.max(fromMs, pauseEndMs) - AwakeClock.STEP_MS_MAX;
+        if (pauseMs > 0) {
+            pauseEndMs = untilMs;
+            heard.replaceAll((name, heardMs) -> Math.min(heardMs + pauseMs, untilMs));
+        }
+    }
+
+    /** Time at which that node was last heard from, plus the pauses of this node since then; very early if never. */
     long heardMs(String name) {
         return heard.getOrDefault(name, Long.MIN_VALUE / 2);
     }

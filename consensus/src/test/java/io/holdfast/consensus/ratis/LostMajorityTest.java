@@ -19,6 +19,15 @@ class LostMajorityTest {
     @TempDir
     private Path folder;
 
+    @Test
+    void itStepsDownWhileIdle() throws Exception {
+        try (RaftTrio trio = new RaftTrio(folder, Duration.ofMillis(500))) {
+            trio.closeFollowers();
+
+            RaftTrio.await(() -> !trio.leader().isLeader());
+        }
+    }
+
     /** Its clients shall try another node. Left to Ratis it leads as long as writes come, and they come here all the time. */
     @Test
     void itStepsDownHoweverMuchItIsAskedToDo() throws Exception {

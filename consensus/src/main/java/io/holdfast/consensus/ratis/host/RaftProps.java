@@ -30,6 +30,8 @@ final class RaftProps {
         RaftServerConfigKeys.LeaderElection.setPreVote(p, true);
         // After a long pause, the process must continue as a follower. By default, Ratis would shut down.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(365, TimeUnit.DAYS));
+        // Ratis' servers also make all leaders step down after a pause of this length.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, TimeDuration.valueOf(365, TimeUnit.DAYS));
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         // Ratis' check is not sufficient; LeaderConfirmation replaces it.
         RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(p, false);
@@ -80,6 +82,11 @@ final class RaftProps {
      */
     static void setStorage(RaftProperties p, Path storage) {
         RaftServerConfigKeys.setStorageDir(p, List.of(new File(storage.toString())));
+    }
+
+    /** Call it when the servers are built. Groups read their limit for pauses as the time for which a former leader is no candidate. */
+    static void endWaitAfterStepDown(RaftProperties p) {
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, TimeDuration.ONE_SECOND);
     }
 
     private static TimeDuration millis(long millis) {

@@ -14,6 +14,7 @@ import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
+import io.holdfast.consensus.ratis.DivisionInternals;
 import io.holdfast.consensus.ratis.LogLengths;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
@@ -144,6 +145,7 @@ public final class RatisHost implements GroupHost, Closeable {
                     .build());
         }
         RaftProps.setStorage(properties, storage);
+        RaftProps.endWaitAfterStepDown(properties);
     }
 
     int entryBytesMax() {
@@ -250,6 +252,7 @@ public final class RatisHost implements GroupHost, Closeable {
             opening.readLock().unlock();
         }
         RaftServer.Division division = server.getDivision(RatisIds.of(group));
+        DivisionInternals.answerDirectly(division);
         if (group.isPartition()) {
             RaftLogBase log = (RaftLogBase) division.getRaftLog();
             running.stopCaching(log);

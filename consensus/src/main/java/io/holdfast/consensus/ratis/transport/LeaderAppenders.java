@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.ratis.DivisionInternals;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class LeaderAppenders {
 
     private final TransportSettings settings;
     private final Executor blocking;
+    private final SilenceClock clock;
     private final Map<RaftGroupId, Set<PipelinedAppender>> appenders = new ConcurrentHashMap<>();
     private final Map<Consumer<PipelinedAppender>, RaftGroupId> watchers = new ConcurrentHashMap<>();
     private final ClientId clientId = ClientId.randomId();
@@ -32,12 +34,18 @@ final class LeaderAppenders {
     private final Set<RaftGroupId> steppingDown = ConcurrentHashMap.newKeySet();
 
     /** @param blocking runs calls that may wait for the end of an election */
-    LeaderAppenders(TransportSettings settings, Executor blocking) {
+    LeaderAppenders(TransportSettings settings, Executor blocking, SilenceClock clock) {
         this.settings = settings;
         this.blocking = blocking;
+        this.clock = clock;
+    }
+
+    SilenceClock clock() {
+        return clock;
     }
 
     void add(PipelinedAppender appender) {
+        DivisionInternals.skipMajorityCheck(appender.getServer());
         appenders.compute(groupOf(appender), (group, known) -> {
             Set<PipelinedAppender> all = known == null ? ConcurrentHashMap.newKeySet() : known;
             all.add(appender);
@@ -83,6 +91,9 @@ final class LeaderAppenders {
 
     /** Sends the heartbeats of all groups that this node leads. Timer thread. */
     void tick() {
+        if (!appenders.isEmpty()) {
+            clock.advance();
+        }
         appenders.forEach((group, ofGroup) -> {
             try {
                 ofGroup.forEach(PipelinedAppender::tick);
@@ -94,8 +105,8 @@ final class LeaderAppenders {
     }
 
     /**
-     * Makes a leader step down if a majority does not answer it. Ratis checks this only if the group was idle for an election timeout, and
-     * therefore never while clients can reach the leader and send writes.
+     * Makes a leader step down if a majority does not answer it. This replaces Ratis' check, which runs only in a group that was
+     * idle for an election timeout.
      */
     private void lookForMajority(RaftGroupId group, Set<PipelinedAppender> ofGroup) {
         PipelinedAppender silent = null;

@@ -59,6 +59,9 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private final CommitNotices notices = new CommitNotices();
 
+    /** Time of the last answer or of the start, on the {@link SilenceClock}. */
+    private volatile long answeredMs;
+
     private volatile boolean started;
     private volatile boolean stopped;
     /** Whether the follower has answered since the last error, so that several requests may be in flight. Set by steps. */
@@ -96,6 +99,7 @@ final class PipelinedAppender extends LogAppenderBase {
 
     @Override
     public void start() {
+        answeredMs = transport.appenders().clock().nowMs();
         started = true;
         transport.appenders().add(this);
         notifyLogAppender();
@@ -165,7 +169,12 @@ final class PipelinedAppender extends LogAppenderBase {
 
     /** Whether the follower has answered within this time, or the appender is not that old yet. */
     boolean hasAnsweredWithin(long millis) {
-        return Math.min(getFollower().getLastRpcResponseTime().elapsedTimeMs(), createdAt.elapsedTimeMs()) <= millis;
+        return transport.appenders().clock().nowMs() - answeredMs <= millis;
+    }
+
+    private void noteAnswer() {
+        getFollower().updateLastRpcResponseTime();
+        answeredMs = transport.appenders().clock().nowMs();
     }
 
     /**
@@ -339,7 +348,7 @@ final class PipelinedAppender extends LogAppenderBase {
     private void answered(long call, Sent sent, AppendEntriesReplyProto reply) {
         FollowerInfo follower = getFollower();
         follower.updateLastRespondedAppendEntriesSendTime(sent.at);
-        follower.updateLastRpcResponseTime();
+        noteAnswer();
         boolean severalUnderWay = data.size() > 1;
         switch (reply.getResult()) {
             case SUCCESS -> {
@@ -461,7 +470,7 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private void installed(InstallSnapshotReplyProto reply) {
         FollowerInfo follower = getFollower();
-        follower.updateLastRpcResponseTime();
+        noteAnswer();
         isAnswering();
         switch (reply.getResult()) {
             case SUCCESS, SNAPSHOT_UNAVAILABLE -> {

@@ -47,7 +47,8 @@ public final class RaftTransport implements RaftServerRpc {
     public RaftTransport(TransportSettings settings) {
         this.settings = settings;
         this.links = new PeerLinks(settings, threads.out);
-        this.appenders = new LeaderAppenders(settings, threads.blocking);
+        this.appenders =
+                new LeaderAppenders(settings, threads.blocking, new SilenceClock(threads.out, System::nanoTime));
         this.unflushed = new UnflushedAppends(settings.timeoutMs());
     }
 
