@@ -1,8 +1,6 @@
 package io.holdfast.consensus.metadata;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import io.holdfast.consensus.filter.GroupFilter;
@@ -11,48 +9,47 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.QueueGroupsSection;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /** The queue groups of all topics. Immutable. Ids increase and are never reused. */
 public final class QueueGroups implements MetadataSection {
-    public static final QueueGroups EMPTY = new QueueGroups(Collections.emptyNavigableMap(), 1);
+    public static final QueueGroups EMPTY = new QueueGroups(TreePMap.empty(), Map.of(), Map.of(), 1);
 
     /** By topic name, '/' and group name. Neither name contains a '/'. */
-    private final NavigableMap<String, GroupRow> byName;
+    private final TreePMap<String, GroupRow> byName;
 
     private final Map<Long, GroupRow> byId;
-    private final ListMultimap<Long, GroupRow> withBacklogRules;
+    private final Map<Long, List<GroupRow>> withBacklogRules;
     private final Supplier<ListMultimap<String, GroupRow>> byOwnName =
             Suppliers.memoize(() -> Multimaps.index(all(), GroupRow::getName));
     private final Supplier<Set<String>> deadLetterTopics = Suppliers.memoize(() ->
             all().stream().map(group -> group.getConfig().getDeadLetterTopic()).collect(Collectors.toSet()));
     private final long nextId;
 
-    private QueueGroups(NavigableMap<String, GroupRow> byName, long nextId) {
+    private QueueGroups(
+            TreePMap<String, GroupRow> byName,
+            Map<Long, GroupRow> byId,
+            Map<Long, List<GroupRow>> withBacklogRules,
+            long nextId) {
         this.byName = byName;
+        this.byId = byId;
+        this.withBacklogRules = withBacklogRules;
         this.nextId = nextId;
-        byId = ImmutableMap.copyOf(
-                byName.values().stream().collect(Collectors.toMap(GroupRow::getGroupId, group -> group)));
-        withBacklogRules = Multimaps.index(
-                byName.values().stream()
-                        .filter(group -> BacklogPolicy.of(group.getConfig()).isSwept())
-                        .iterator(),
-                GroupRow::getTopicId);
     }
 
     static QueueGroups of(MetadataImageRow snapshot) {
         QueueGroupsSection section = snapshot.getQueueGroups();
-        NavigableMap<String, GroupRow> byName = new TreeMap<>();
-        section.getGroupsList().forEach(row -> byName.put(key(row.getTopic(), row.getName()), row));
-        return new QueueGroups(ImmutableSortedMap.copyOf(byName), Math.max(EMPTY.nextId, section.getNextId()));
+        return EMPTY.changed(List.of(), section.getGroupsList(), Math.max(EMPTY.nextId, section.getNextId()));
     }
 
     @Override
@@ -62,7 +59,7 @@ public final class QueueGroups implements MetadataSection {
 
     @Override
     public QueueGroups formedAt(long formedMs) {
-        return new QueueGroups(byName, Math.max(nextId, formedMs));
+        return new QueueGroups(byName, byId, withBacklogRules, Math.max(nextId, formedMs));
     }
 
     private static String key(String topic, String name) {
@@ -84,6 +81,10 @@ public final class QueueGroups implements MetadataSection {
 
     /** The groups of a topic, sorted by name. */
     public Collection<GroupRow> of(String topic) {
+        return of(byName, topic);
+    }
+
+    private static Collection<GroupRow> of(NavigableMap<String, GroupRow> byName, String topic) {
         return byName.subMap(key(topic, ""), true, topic + (char) ('/' + 1), false)
                 .values();
     }
@@ -95,7 +96,7 @@ public final class QueueGroups implements MetadataSection {
 
     /** The groups of a topic whose records expire on time, whose backlog is limited, or that compare all priorities. A cheap lookup. */
     public List<GroupRow> withBacklogRules(long topicId) {
-        return withBacklogRules.get(topicId);
+        return withBacklogRules.getOrDefault(topicId, List.of());
     }
 
     /** Whether the settings of a group name this topic for its dead letters. A cheap lookup. */
@@ -113,21 +114,44 @@ public final class QueueGroups implements MetadataSection {
     }
 
     QueueGroups with(GroupRow row) {
-        NavigableMap<String, GroupRow> changed = new TreeMap<>(byName);
-        changed.put(key(row.getTopic(), row.getName()), row);
-        return new QueueGroups(changed, Math.max(nextId, row.getGroupId() + 1));
+        return changed(existing(row.getTopic(), row.getName()), List.of(row), Math.max(nextId, row.getGroupId() + 1));
     }
 
     QueueGroups without(String topic, String name) {
-        NavigableMap<String, GroupRow> changed = new TreeMap<>(byName);
-        changed.remove(key(topic, name));
-        return new QueueGroups(changed, nextId);
+        return changed(existing(topic, name), List.of(), nextId);
     }
 
     QueueGroups withoutTopic(String topic) {
-        NavigableMap<String, GroupRow> changed = new TreeMap<>(byName);
-        changed.values().removeIf(group -> group.getTopic().equals(topic));
-        return new QueueGroups(changed, nextId);
+        return changed(of(topic), List.of(), nextId);
+    }
+
+    private List<GroupRow> existing(String topic, String name) {
+        return Stream.ofNullable(get(topic, name)).toList();
+    }
+
+    /** Reads only the rows of the topics that change, because there can be thousands of others. */
+    private QueueGroups changed(Collection<GroupRow> removed, Collection<GroupRow> added, long newNextId) {
+        TreePMap<String, GroupRow> names = byName;
+        Map<Long, GroupRow> ids = new HashMap<>(byId);
+        Map<Long, List<GroupRow>> swept = new HashMap<>(withBacklogRules);
+        Set<String> topics = new HashSet<>();
+        for (GroupRow row : removed) {
+            names = names.minus(key(row.getTopic(), row.getName()));
+            ids.remove(row.getGroupId());
+            swept.remove(row.getTopicId());
+            topics.add(row.getTopic());
+        }
+        for (GroupRow row : added) {
+            names = names.plus(key(row.getTopic(), row.getName()), row);
+            ids.put(row.getGroupId(), row);
+            topics.add(row.getTopic());
+        }
+        for (String topic : topics) {
+            swept.putAll(of(names, topic).stream()
+                    .filter(group -> BacklogPolicy.of(group.getConfig()).isSwept())
+                    .collect(Collectors.groupingBy(GroupRow::getTopicId, Collectors.toUnmodifiableList())));
+        }
+        return new QueueGroups(names, ids, swept, newNextId);
     }
 
     /** Says which records a group delivers, for error messages. */

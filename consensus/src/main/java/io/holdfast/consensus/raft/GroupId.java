@@ -2,6 +2,7 @@ package io.holdfast.consensus.raft;
 
 import java.nio.ByteBuffer;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a Raft group by a UUID that encodes its purpose. The metadata group is (0, 1). Partition p of topic t, where t is at least 1,
@@ -46,6 +47,17 @@ public record GroupId(UUID uuid) {
                 .putLong(uuid.getMostSignificantBits())
                 .putLong(uuid.getLeastSignificantBits())
                 .array();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GroupId id && uuid.equals(id.uuid);
+    }
+
+    /** The hash of the UUID has many collisions in a table, because both halves contain the topic. */
+    @Override
+    public int hashCode() {
+        return Long.hashCode(topicId() * 1_000_003 + partition());
     }
 
     @Override

@@ -43,6 +43,9 @@ public final class ReplicaReconciler implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconciler.class);
     private static final long TICK_MS = 500;
     private static final int HIBERNATED_TICKS = 10;
+    /** With more replicas, a change of the metadata only adds those of new topics at once. The rest waits for the next tick. */
+    private static final int REPLICAS_PER_CHANGE_MAX = 500;
+
     private static final Duration CURRENT_PATIENCE = Duration.ofSeconds(5);
 
     private final LocalReplicas replicas;
@@ -63,6 +66,9 @@ public final class ReplicaReconciler implements Closeable {
     private @Nullable MetadataImage passed;
     private @Nullable MetadataImage upkept;
     private int upkeeps;
+    /** The replicas of topics with lower ids were added, or are left to a full pass. */
+    private long nextTopicId;
+
     private volatile @Nullable ScheduledFuture<?> ticks;
     private final Runnable watcher = this::trigger;
 
@@ -108,7 +114,7 @@ public final class ReplicaReconciler implements Closeable {
             try {
                 thread.execute(() -> {
                     queued.set(false);
-                    guarded(this::pass);
+                    guarded(state.replicas().size() > REPLICAS_PER_CHANGE_MAX ? this::addNewTopics : this::pass);
                 });
             } catch (RejectedExecutionException e) {
                 LOG.debug("stopping; no further pass");
@@ -129,6 +135,25 @@ public final class ReplicaReconciler implements Closeable {
         } catch (RuntimeException e) {
             LOG.error("reconciliation failed and will be repeated", e);
         }
+    }
+
+    private void addNewTopics() {
+        MetadataImage image = state.image();
+        // Ids can jump, and start with a time.
+        for (long id = Math.max(nextTopicId, image.nextTopicId() - REPLICAS_PER_CHANGE_MAX);
+                id < image.nextTopicId();
+                id++) {
+            TopicRow topic = image.topic(id);
+            for (int p = 0; topic != null && p < topic.getAssignmentsCount(); p++) {
+                GroupId group = MetadataImage.group(topic, p);
+                if (topic.getAssignments(p).getReplicaNodesList().contains(state.nodeId())
+                        && state.replica(group) == null
+                        && !busy.isBusy(group)) {
+                    add(image, topic, p);
+                }
+            }
+        }
+        nextTopicId = image.nextTopicId();
     }
 
     private void pass() {
