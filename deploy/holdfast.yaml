@@ -119,7 +119,7 @@ partitions:
   hibernate-after: 30s
   # Number of partitions that can be active on this node at the same time. The node refuses further ones (OVERLOADED) until
   # others hibernate. Each active partition has a buffer of limits.batch-size. 0: as many as have room for their buffers in
-  # half of the JVM's direct memory, and at most 96 per processor.
+  # half of the JVM's direct memory, at most one for each MiB of heap, and at most 4,096.
   open-max: 0
 
 storage:

@@ -244,21 +244,6 @@ class DeclarationsIT extends AmqpCluster {
     }
 
     @Test
-    @OnlyOnRatis
-    void shouldRefuseMoreQueuesThanRatisKeepsBusy() throws IOException {
-        try (EmbeddedCluster small = EmbeddedCluster.startWith(1, List.of("partitions.open-max=1"))) {
-            HttpCaller caller = new HttpCaller(small);
-            ok(caller.post(1, "/v1/queues", "{\"declaration\": {\"name\": \"first\"}}"));
-
-            HttpCaller.Answer second = caller.post(1, "/v1/queues", "{\"declaration\": {\"name\": \"second\"}}");
-
-            assertThat(second.json().get("detail").asText()).startsWith("run holdfast cluster engine shared");
-            ok(caller.post(1, "/v1/queues", "{\"declaration\": {\"name\": \"second\", \"autoDelete\": true}}"));
-            small.passed();
-        }
-    }
-
-    @Test
     @Order(Integer.MAX_VALUE)
     void shouldEndOnlyTheTemporaryQueuesOfANodeThatStops() throws Exception {
         Channel there = channel(3);

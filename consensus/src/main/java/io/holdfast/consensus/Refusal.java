@@ -20,6 +20,9 @@ public final class Refusal extends RuntimeException {
     /** A fact of a request that succeeds only after another one from the same client. */
     public static final String OUT_OF_ORDER = "out_of_order";
 
+    /** A fact of OVERLOADED: the partition is hibernated, and must wait for other partitions. */
+    public static final String AWAITS_ACTIVATION = "awaits_activation";
+
     private static final long serialVersionUID = 1L;
 
     private final ErrorReason reason;
@@ -82,6 +85,15 @@ public final class Refusal extends RuntimeException {
                 "use another node, or run `holdfast doctor` if this lasts: the node is starting",
                 retryAfter,
                 Map.of());
+    }
+
+    public static Refusal awaitsActivation(String why) {
+        return new Refusal(
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
+                "use fewer partitions at the same time, or add nodes: " + why,
+                Duration.ofSeconds(1),
+                Map.of(AWAITS_ACTIVATION, "true"));
     }
 
     public static Refusal stopping() {

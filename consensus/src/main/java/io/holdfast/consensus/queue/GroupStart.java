@@ -33,6 +33,11 @@ public record GroupStart(Start position, long createdMs, List<Long> ends) {
         return Math.max(partition.startOffset(), Math.min(partition.highWatermark(), offset));
     }
 
+    /** Whether the position can be after the end of the log. The first offset then depends on when the group starts. */
+    boolean canBeAhead() {
+        return position.hasOffset() || position.hasTime();
+    }
+
     private boolean isLater(QueuePartition partition, int number) {
         return ends.isEmpty() ? partition.offsetAt(createdMs) == 0 : number >= ends.size();
     }

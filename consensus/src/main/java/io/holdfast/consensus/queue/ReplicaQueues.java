@@ -36,6 +36,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     private static final long CLOSING_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final QueueCoordinator coordinator;
+    private final QueuePolicies policies;
     private final Timer timer;
     private final Executor executor;
     private final ReplicaSubjects subjects;
@@ -48,6 +49,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
         this.subjects = subjects;
         coordinator = new QueueCoordinator(this, resources);
         executor = resources.executor();
+        policies = resources.policies();
         timer = resources.timer();
         closingUntilNanos = timer.nanoTime();
     }
@@ -146,11 +148,19 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     private boolean isHibernatedAndSettled(long groupId) {
         return replica().ask(QueueTable.TYPE, open -> false, stored -> {
             QueueRow row = QueueTable.row(stored, groupId);
-            return row != null
-                    && row.getNext() == replica().highWatermark()
+            if (row == null) {
+                return isEmptyAndStartsAnyTime(groupId);
+            }
+            return row.getNext() == replica().highWatermark()
                     && row.getNext() == row.getFloor()
                     && row.getDeadCount() == 0;
         });
+    }
+
+    /** Whether the partition has never had a record, and the group can get its state together with the first one. */
+    private boolean isEmptyAndStartsAnyTime(long groupId) {
+        QueuePolicy policy = replica().highWatermark() == 0 ? policies.of(groupId) : null;
+        return policy != null && !policy.start().canBeAhead();
     }
 
     // ---- for the coordinator

@@ -19,7 +19,7 @@ final class RatisOverload {
 
     private static final int WAITING_MIN = 2;
 
-    /** Just below the share from which a node hibernates partitions early, because that keeps the share from rising further. */
+    /** Leaves time to act before the node refuses partitions. */
     private static final double OPEN_SHARE = 0.75;
 
     private final int openMax;

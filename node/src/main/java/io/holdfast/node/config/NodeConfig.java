@@ -79,8 +79,10 @@ public record NodeConfig(
         Map<Setting, String> values) {
 
     private static final int OPEN_MIN = 16;
-    /** Number of open groups for which a processor has enough time. With 190, three nodes on two processors never finished an election. */
-    private static final long OPEN_PER_PROCESSOR = 96;
+    /** Each open group has several threads, and operating systems limit those of a process. */
+    private static final int OPEN_MAX = 4_096;
+    /** A busy group needs a fraction of this. The rest of the heap is for requests and records. */
+    private static final long HEAP_BYTES_PER_OPEN_GROUP = 1 << 20;
 
     /** A node can have all 8 shards, so this is 4 KiB for each group. One with few offsets needs about a quarter of that. */
     private static final long HEAP_BYTES_PER_GROUP_OF_SHARD = 32 << 10;
@@ -341,15 +343,15 @@ public record NodeConfig(
 
     /**
      * The configured number. Without one, the number of groups whose buffers fit into half of the direct memory and for which the
-     * processors have enough time.
+     * heap has room.
      */
     private static int openMax(int configured, int batchBytes) {
         if (configured > 0) {
             return configured;
         }
         long buffered = DirectMemory.max() / 2 / batchBytes;
-        long served = OPEN_PER_PROCESSOR * Runtime.getRuntime().availableProcessors();
-        return (int) Math.max(OPEN_MIN, Math.min(buffered, served));
+        long fitting = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OPEN_GROUP;
+        return (int) Math.max(OPEN_MIN, Math.min(Math.min(buffered, fitting), OPEN_MAX));
     }
 
     /** The configured number. Without one, as many groups as the heap has room for. */

@@ -41,6 +41,8 @@ final class GroupActivator {
     private static final long WAKE_MS = 5_000;
     private static final long AGAIN_MS = 50;
     private static final long ELECTION_MS = 400;
+    /** A group that waits longer for its turn is refused, so that callers learn the reason before their own timeouts. */
+    private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
     private final LocalReplicas replicas;
     private final ClusterState state;
@@ -89,6 +91,10 @@ final class GroupActivator {
             Activation next = waiting.poll();
             if (next == null || next.done.isDone()) { // or another node has activated the group
                 pace.ended(0, 0, false);
+            } else if (System.nanoTime() - next.queuedNanos > TURN_NANOS_MAX) {
+                pace.ended(0, 0, false);
+                next.done.completeExceptionally(
+                        Refusal.awaitsActivation("node " + state.nodeId() + " is activating many other partitions"));
             } else {
                 next.start(pace);
             }
@@ -189,6 +195,7 @@ final class GroupActivator {
         private final PartitionReplica replica;
         private final ReplicatedGroup handle;
         private final CompletableFuture<Void> done;
+        private final long queuedNanos = System.nanoTime();
         /** Number of other members whose nodes did not answer when the activation started. */
         private long down;
 

@@ -29,10 +29,13 @@ public final class HibernationChecks {
     private static final Logger LOG = LoggerFactory.getLogger(HibernationChecks.class);
     private static final long LEADERLESS_NANOS = 2_000_000_000L;
     private static final long ACTIVATE_AGAIN_NANOS = 2_000_000_000L;
-    /** From this load on, groups hibernate sooner, to make room for others. */
+    /** From this load on, replicas without a leader are closed. */
     private static final double CROWDED = 0.8;
-
-    private static final long CROWDED_HIBERNATE_NANOS = 2_000_000_000L;
+    /**
+     * A group that was used within this time keeps its place on a full node. Clients wait for their slowest partition, so under overload
+     * even a busy group has long gaps. To close it would add an activation to the overload.
+     */
+    private static final long IN_USE_NANOS = 30_000_000_000L;
     /** A group with regular writes stays active if the time between them is at most this multiple of the idle time. */
     private static final int REGULAR_GAPS = 10;
 
@@ -109,18 +112,17 @@ public final class HibernationChecks {
         } else if (wanted.isReached(handle.members())
                 && hibernateAfterNanos > 0
                 && !replica.hasSharedLog()
-                && replica.idleNanos() > hibernateAfter()
-                && !(replicas.openLoad() < CROWDED
-                        && replica.writes().isNextExpected(REGULAR_GAPS * hibernateAfterNanos))
+                && isUnused(replica)
                 && replica.damage() == null) {
             hibernator.hibernate(replica);
         }
     }
 
-    private long hibernateAfter() {
-        return replicas.openLoad() < CROWDED
-                ? hibernateAfterNanos
-                : Math.min(hibernateAfterNanos, CROWDED_HIBERNATE_NANOS);
+    private boolean isUnused(PartitionReplica replica) {
+        long idleNanos = replica.idleNanos();
+        return (idleNanos > IN_USE_NANOS && !replicas.hasRoomOnRatis(false))
+                || (idleNanos > hibernateAfterNanos
+                        && !replica.writes().isNextExpected(REGULAR_GAPS * hibernateAfterNanos));
     }
 
     private void watchHibernated(PartitionReplica replica, WantedGroup wanted) {

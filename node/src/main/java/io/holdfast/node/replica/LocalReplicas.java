@@ -199,13 +199,8 @@ public final class LocalReplicas {
                     RETRY_AFTER);
         }
         if (!replica.isOpen() && !replica.hasSharedLog() && !hasRoomOnRatis(forPeer)) {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_OVERLOADED,
-                    "use fewer partitions at the same time, or add nodes: node " + state.nodeId()
-                            + " has reached its limit with "
-                            + state.openOnRatis()
-                            + " open partitions",
-                    RETRY_AFTER);
+            throw Refusal.awaitsActivation("node " + state.nodeId() + " has reached its limit with "
+                    + state.openOnRatis() + " open partitions");
         }
         synchronized (replica) {
             if (isStopping) {

@@ -30,17 +30,21 @@ import org.jspecify.annotations.Nullable;
 public final class NodeBatchSender implements TopicWriter.Sender {
     /** How long a batch is repeated. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** How long it is repeated while its partition awaits activation. One message can go to thousands of hibernated queues. */
+    static final Duration ACTIVATION_PATIENCE = Duration.ofMinutes(30);
 
     static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
 
     private static final long RETRY_AFTER_INTERNAL_NANOS = Duration.ofSeconds(1).toNanos();
 
+    private static final long ACTIVATION_RETRY_NANOS_MAX = Duration.ofSeconds(8).toNanos();
     /** The time of one attempt. A leader that is cut off may never answer. */
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
 
     private final Function<NodeBatch, CompletableFuture<List<PublishResult>>> publish;
     private final Supplier<CompletableFuture<Long>> newProducerId;
     private final Retry retry;
+    private final Timer timer;
     /** Guarded by this object, like {@link #epoch}. */
     private @Nullable CompletableFuture<Long> producerId;
 
@@ -59,8 +63,19 @@ public final class NodeBatchSender implements TopicWriter.Sender {
             Timer timer) {
         this.publish = publish;
         this.newProducerId = newProducerId;
-        retry = Retry.with((failure, last) -> isInternal(failure) ? RETRY_AFTER_INTERNAL_NANOS : RETRY_NANOS, timer)
-                .within(PATIENCE);
+        this.timer = timer;
+        retry = Retry.with(NodeBatchSender::pauseNanos, timer).within(ACTIVATION_PATIENCE);
+    }
+
+    private static long pauseNanos(Throwable failure, long lastNanos) {
+        if (awaitsActivation(Errors.refusal(failure))) {
+            return Math.min(4 * Math.max(RETRY_NANOS, lastNanos), ACTIVATION_RETRY_NANOS_MAX);
+        }
+        return isInternal(failure) ? RETRY_AFTER_INTERNAL_NANOS : RETRY_NANOS;
+    }
+
+    private static boolean awaitsActivation(Refusal why) {
+        return why.facts().containsKey(Refusal.AWAITS_ACTIVATION);
     }
 
     /** Completes with one result for each record, and never fails. A batch of a transaction brings its own sequence. */
@@ -100,6 +115,8 @@ public final class NodeBatchSender implements TopicWriter.Sender {
         private NodeBatch batch;
         /** Whether an attempt may have stored records without saying so. */
         private boolean isUncertain;
+        /** When {@link #PATIENCE} ends. */
+        private long untilNanos = timer.nanoTime() + PATIENCE.toNanos();
 
         Attempts(NodeBatch batch) {
             this.batch = batch;
@@ -149,7 +166,10 @@ public final class NodeBatchSender implements TopicWriter.Sender {
 
         boolean mayRepeat(Throwable failure) {
             Refusal why = Errors.refusal(failure);
-            return isTemporary(why) || isInternal(why) || changesProducer(why);
+            if (awaitsActivation(why)) {
+                untilNanos = timer.nanoTime() + ACTIVATION_RETRY_NANOS_MAX + PATIENCE.toNanos();
+            }
+            return untilNanos - timer.nanoTime() > 0 && (isTemporary(why) || isInternal(why) || changesProducer(why));
         }
 
         /** A client may have sent batches with this producer's id. The batch gets another producer if none of it is stored. */

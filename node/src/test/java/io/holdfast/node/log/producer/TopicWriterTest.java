@@ -150,6 +150,23 @@ class TopicWriterTest {
     }
 
     @Test
+    void shouldWaitLongerForAPartitionThatAwaitsActivation() {
+        add("orders.a", "sent");
+        for (int i = 0; i < 10; i++) {
+            onlyCall().answer().completeExceptionally(Refusal.awaitsActivation("full"));
+            time.pass(NodeBatchSender.PATIENCE);
+        }
+        assertThat(results).isEmpty();
+
+        Call last = onlyCall();
+        time.pass(NodeBatchSender.ACTIVATION_PATIENCE);
+        last.answer().completeExceptionally(Refusal.awaitsActivation("full"));
+        time.run();
+
+        assertThat(results.get("sent").getError().getOutcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);
+    }
+
+    @Test
     void shouldNotDivideABatchThatMayBeStored() {
         add("orders.a", "1");
         add("orders.a", "2");

@@ -10,7 +10,6 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.CreateQueueCommand;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.QuorumQueues;
@@ -167,12 +166,7 @@ final class QueuePlan implements Function<MetadataImage, TopologyStep<DeclaredQu
     }
 
     private CreateTopicCommand newTopic(MetadataImage image, String name) {
-        CreateTopicCommand topic = TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, 1, 0, 1);
-        if (image.engines().targetOr(node.state().formedWith()) == PartitionEngine.PARTITION_ENGINE_RATIS) {
-            TopologyLimits.checkRoomOnRatis(
-                    image, topic.getAssignments(0), node.config().openMax());
-        }
-        return topic;
+        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, 1, 0, 1);
     }
 
     /** Those with which the API creates a group of a topic, and deletes what the queue takes with it when it ends. */

@@ -9,10 +9,8 @@ import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.topology.Namespace;
-import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.record.DeclaredNames;
-import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.TypedValue;
 import java.util.Collection;
 import java.util.Map;
@@ -96,26 +94,5 @@ final class TopologyLimits {
             throw Refusal.invalid("delete unused queues: the cluster has reached its limit of " + LOGGED_QUEUES_MAX
                     + " queues that are not temporary");
         }
-    }
-
-    /** Any queue can get messages at any time, and a node on Ratis would refuse those of the queues that it cannot open. */
-    static void checkRoomOnRatis(MetadataImage image, PartitionAssignment planned, int openMax) {
-        if (image.namespaces().logged().size() < openMax) {
-            return;
-        }
-        for (int node : planned.getReplicaNodesList()) {
-            long queues = image.namespaces().logged().stream()
-                    .filter(queue -> isOn(image, queue, node))
-                    .count();
-            if (queues >= openMax) {
-                throw Refusal.invalid("run holdfast cluster engine shared: node " + node + " has " + queues
-                        + " queues, and Ratis keeps at most " + openMax + " of them busy (partitions.open-max)");
-            }
-        }
-    }
-
-    private static boolean isOn(MetadataImage image, DeclaredQueue queue, int node) {
-        PartitionAssignment partition = image.partition(queue.getLogged().getTopicId(), 0);
-        return partition != null && partition.getReplicaNodesList().contains(node);
     }
 }
