@@ -6,11 +6,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.ConcurrentUtils;
 import org.apache.ratis.util.Timestamp;
 
-/** Changes two private parts of an open group, for which Ratis 3.3 has no setting. Any thread. */
+/** Changes private parts of an open group, for which Ratis 3.3 has no setting. Any thread. */
 public final class DivisionInternals {
     private static final long CENTURY_MS = TimeUnit.DAYS.toMillis(36_500);
     private static final Class<?> COMPLETION = completionClass();
@@ -39,11 +41,7 @@ public final class DivisionInternals {
                         }
                     }
                 };
-        try {
-            field(division, "serverExecutor").set(division, direct);
-        } catch (ReflectiveOperationException e) {
-            throw unsupported(e);
-        }
+        set(division, "serverExecutor", direct);
     }
 
     /** The class of the tasks of {@link CompletableFuture#whenCompleteAsync}. */
@@ -60,10 +58,38 @@ public final class DivisionInternals {
      */
     @SuppressWarnings("unchecked")
     public static void skipMajorityCheck(RaftServer.Division leader) {
+        ((AtomicReference<Timestamp>) get(get(leader, "role"), "transitionTime"))
+                .set(Timestamp.currentTime().addTimeMs(CENTURY_MS));
+    }
+
+    /** Lets the thread that applies entries sleep until it has work. */
+    public static void stopPolling(RaftServer.Division division) {
+        Object updater = updater(division);
+        AwaitForSignal old = (AwaitForSignal) get(updater, "awaitForSignal");
+        set(updater, "awaitForSignal", new ApplySignal());
+        old.signal();
+    }
+
+    /** For a commit index that was raised in the log, without Ratis' server. */
+    public static void wakeApplier(RaftServer.Division division) {
+        ((AwaitForSignal) get(updater(division), "awaitForSignal")).signal();
+    }
+
+    private static Object updater(RaftServer.Division division) {
+        return ((Supplier<?>) get(get(division, "state"), "stateMachineUpdater")).get();
+    }
+
+    private static Object get(Object owner, String name) {
         try {
-            Object role = field(leader, "role").get(leader);
-            ((AtomicReference<Timestamp>) field(role, "transitionTime").get(role))
-                    .set(Timestamp.currentTime().addTimeMs(CENTURY_MS));
+            return field(owner, name).get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw unsupported(e);
+        }
+    }
+
+    private static void set(Object owner, String name, Object value) {
+        try {
+            field(owner, name).set(owner, value);
         } catch (ReflectiveOperationException e) {
             throw unsupported(e);
         }

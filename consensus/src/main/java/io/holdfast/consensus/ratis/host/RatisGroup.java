@@ -11,6 +11,7 @@ import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
+import io.holdfast.consensus.ratis.DivisionInternals;
 import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RaftBytes;
 import io.holdfast.consensus.ratis.RatisIds;
@@ -141,6 +142,7 @@ final class RatisGroup implements ReplicatedGroup {
         try {
             if (open != null && RatisIds.of(committed).equals(open.getRaftLog().getTermIndex(committed.index()))) {
                 open.getRaftLog().updateCommitIndex(committed.index(), term(), false);
+                DivisionInternals.wakeApplier(open);
             }
         } catch (IllegalArgumentException | IllegalStateException closedMeanwhile) {
             // A closed replica applies nothing.

@@ -253,9 +253,11 @@ public final class RatisHost implements GroupHost, Closeable {
         }
         RaftServer.Division division = server.getDivision(RatisIds.of(group));
         DivisionInternals.answerDirectly(division);
+        DivisionInternals.stopPolling(division);
         if (group.isPartition()) {
             RaftLogBase log = (RaftLogBase) division.getRaftLog();
             running.stopCaching(log);
+            LogEviction.end(server, RatisIds.of(group)); // nothing is left to evict
             lengths.add(group, log, new RatisRequests(server, group, self, clientId, callIds)::checkpoint);
         }
         return division;
