@@ -41,6 +41,7 @@ final class GroupActivator {
     private static final long WAKE_MS = 5_000;
     private static final long AGAIN_MS = 50;
     private static final long ELECTION_MS = 400;
+    private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** A group that waits longer for its turn is refused, so that callers learn the reason before their own timeouts. */
     private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
@@ -54,6 +55,9 @@ final class GroupActivator {
     private final Map<Callee, ActivationCalls> calls = new ConcurrentHashMap<>();
     private final ActivationPace ownLogsPace = ActivationPace.ofOwnLogs();
     private final ActivationPace sharedLogPace = ActivationPace.ofSharedLog();
+
+    /** When an activation has last waited long for its turn. */
+    private volatile long backlogAtNanos = System.nanoTime();
 
     private record Callee(int node, int callsMax) {}
 
@@ -111,6 +115,10 @@ final class GroupActivator {
 
     boolean isActivating(GroupId group) {
         return activating.containsKey(group);
+    }
+
+    long nanosSinceBacklog() {
+        return System.nanoTime() - backlogAtNanos;
     }
 
     int count() {
@@ -207,6 +215,9 @@ final class GroupActivator {
 
         void start(ActivationPace pace) {
             long began = System.nanoTime();
+            if (began - queuedNanos > BACKLOG_NANOS) {
+                backlogAtNanos = began;
+            }
             down = otherNodes(handle.members()).stream().filter(state::isDown).count();
             var late = timer.schedule(() -> done.completeExceptionally(noLeader()), WAKE_MS, TimeUnit.MILLISECONDS);
             done.whenComplete((ok, failure) -> {

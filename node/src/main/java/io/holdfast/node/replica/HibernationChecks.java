@@ -118,10 +118,11 @@ public final class HibernationChecks {
         }
     }
 
+    /** During a backlog of activations, the clients of an open group may only be waiting for their other partitions. */
     private boolean isUnused(PartitionReplica replica) {
         long idleNanos = replica.idleNanos();
-        return (idleNanos > IN_USE_NANOS && !replicas.hasRoomOnRatis(false))
-                || (idleNanos > hibernateAfterNanos
+        return (idleNanos > IN_USE_NANOS && replicas.isRoomWanted())
+                || (Math.min(idleNanos, activator.nanosSinceBacklog()) > hibernateAfterNanos
                         && !replica.writes().isNextExpected(REGULAR_GAPS * hibernateAfterNanos));
     }
 

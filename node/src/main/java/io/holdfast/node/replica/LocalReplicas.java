@@ -42,6 +42,9 @@ public final class LocalReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
     private static final long RETRY_OPEN_NANOS = 5_000_000_000L;
     private static final double PEERS_SHARE = 1.5;
+    /** A refused caller asks again within this time. */
+    private static final long ROOM_WANTED_NANOS = 10_000_000_000L;
+
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final Duration SEALED_RETRY_AFTER = Duration.ofMillis(50);
 
@@ -59,6 +62,7 @@ public final class LocalReplicas {
     private final Map<GroupId, Long> recoverySeals = new ConcurrentHashMap<>();
 
     private volatile boolean isStopping;
+    private volatile long roomWantedUntilNanos = System.nanoTime();
 
     /**
      * @param activator activates hibernated replicas; may be called as soon as a replica is added
@@ -124,7 +128,16 @@ public final class LocalReplicas {
 
     /** Whether Ratis may open another replica. The limit for peers is higher, so that groups in use keep all their members. */
     boolean hasRoomOnRatis(boolean forPeer) {
-        return openLoad() < (forPeer ? PEERS_SHARE : 1);
+        boolean hasRoom = openLoad() < (forPeer ? PEERS_SHARE : 1);
+        if (!hasRoom) {
+            roomWantedUntilNanos = System.nanoTime() + ROOM_WANTED_NANOS;
+        }
+        return hasRoom;
+    }
+
+    /** Whether a replica has recently found no room. */
+    boolean isRoomWanted() {
+        return roomWantedUntilNanos - System.nanoTime() > 0;
     }
 
     /**
