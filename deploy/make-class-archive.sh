@@ -4,8 +4,8 @@
 # new node reaches its full speed sooner. The archives are valid only for the JVM and the version of Holdfast that created them, and
 # others ignore them. So run this script again after an upgrade of either.
 #
-# Takes some seconds. With Java 25 and newer, it takes a minute or two, and 2 GB of memory and disk, and runs three nodes on loopback, on
-# the ports from PORT (17400) to PORT+23.
+# Takes some seconds. With Java 25 and newer, it takes about three minutes, and 2 GB of memory and disk, and runs three nodes on loopback, on
+# the ports from PORT (17400) to PORT+26.
 set -eu
 home=$(cd "$(dirname "$0")" && pwd)
 port=${PORT:-17400}
@@ -22,6 +22,8 @@ fail() {
 
 rm -f "$home/classes.jsa" "$home/classes.aot"
 major=$("$home/holdfast" --version | sed -n 's/.*(Java \([0-9]*\).*/\1/p')
+java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+jars=$(printf '%s:' "$home"/lib/*.jar)
 
 # Of a node under load.
 record() {
@@ -30,7 +32,8 @@ record() {
     own=$((port + 10 * (i - 1)))
     HOLDFAST_NODE_ID=$i HOLDFAST_NODE_DATA_DIR=$work/data$i HOLDFAST_NODE_HOST=127.0.0.1 HOLDFAST_LISTEN_HOST=127.0.0.1 \
       HOLDFAST_LISTEN_API_PORT=$own HOLDFAST_LISTEN_RAFT_PORT=$((own + 1)) HOLDFAST_LISTEN_HTTP_PORT=$((own + 2)) \
-      HOLDFAST_LISTEN_NODE_PORT=$((own + 3)) \
+      HOLDFAST_LISTEN_NODE_PORT=$((own + 3)) HOLDFAST_LISTEN_KAFKA_PORT=$((own + 4)) \
+      HOLDFAST_LISTEN_AMQP_PORT=$((own + 5)) HOLDFAST_LISTEN_MQTT_PORT=$((own + 6)) \
       HOLDFAST_CLUSTER_INITIAL_NODES=$peers \
       HOLDFAST_JAVA_OPTS="-Xms128m -Xmx512m $([ $i != 1 ] || echo "-XX:AOTCacheOutput=$work/classes.aot")" \
       "$home/holdfast" server >"$work/out$i" 2>&1 &
@@ -46,12 +49,18 @@ record() {
     sleep 1
   done
 
-  load() {
-    "$home/holdfast" bench "$@" -a "127.0.0.1:$port" --warm-up 5 --seconds 20 >"$work/out" 2>&1 || fail "a load failed"
+  run() { "$home/holdfast" "$@" -a "127.0.0.1:$port" >"$work/out" 2>&1 || fail "holdfast $* failed"; }
+  loads() {
+    run bench produce --topic "many-$1" --partitions 16 --replicas 3 --warm-up 2 --seconds 12
+    run bench produce --topic "one-$1" --partitions 1 --replicas 3 --rate 2000 --warm-up 2 --seconds 12
+    run bench queue --topic "queued-$1" --warm-up 2 --seconds 12
   }
-  load produce --topic many --partitions 16 --replicas 3
-  load produce --topic one --partitions 1 --replicas 3 --rate 2000
-  load queue --topic queued
+  loads ratis
+  run cluster engine shared --force
+  loads shared
+  run topic create trained -p 3
+  "$java" -cp "${jars%:}" io.holdfast.cli.ProtocolTraining 127.0.0.1 $((port + 4)) $((port + 5)) $((port + 6)) >"$work/out" 2>&1 ||
+    fail "a client of another protocol failed"
 
   for node in $nodes; do
     kill -TERM "$node"
@@ -71,8 +80,6 @@ if [ "$major" -ge 25 ]; then
   record
 fi
 
-java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-jars=$(printf '%s:' "$home"/lib/*.jar)
 echo hello | "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m "-XX:ArchiveClassesAtExit=$work/classes.jsa" \
   -Dlogback.configurationFile=holdfast-logback.xml -Dholdfast.log=OFF -cp "${jars%:}" io.holdfast.cli.ClassTraining >"$work/out" 2>&1 || true
 if [ ! -f "$work/classes.jsa" ]; then

@@ -4,6 +4,7 @@ import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
+import io.holdfast.node.config.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,11 +15,12 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Loads the classes that nodes and commands need when they start, for {@code java -XX:ArchiveClassesAtExit}. Runs three nodes in this
- * process, and commands against them. Reads the records to produce from standard input.
+ * process, and commands against them; then a node on the shared engine, and clients of other protocols against it.
+ * Reads the records to produce from standard input.
  */
 final class ClassTraining {
     static final List<String> COMMANDS = List.of(
-            "topic create trained -p 2",
+            "topic create trained -p 3",
             "produce trained",
             "consume trained -n 1",
             "topic list",
@@ -30,31 +32,59 @@ final class ClassTraining {
             "node list",
             "cluster status");
 
+    private static final List<String> QUICK_STOP = List.of("shutdown:", "  timeout: 0s");
+
     private ClassTraining() {}
 
     public static void main(String[] args) throws IOException {
         Locale.setDefault(Locale.ROOT);
         Path folder = DevCommand.temporary();
         try {
-            LocalCluster layout = LocalCluster.createOnFreePorts(folder, 3, List.of("shutdown:", "  timeout: 0s"));
-            List<CompletableFuture<Node>> nodes = layout.nodes().stream()
-                    .map(node -> CompletableFuture.supplyAsync(() -> start(node), task -> new Thread(task).start()))
-                    .toList();
-            nodes.forEach(CompletableFuture::join);
-            for (String command : COMMANDS) {
-                Main.execute((command + " -a " + layout.addresses().get(0)).split(" "));
-            }
-            nodes.parallelStream().forEach(node -> node.join().close());
+            trainCommands(folder.resolve("ratis"));
+            trainProtocols(folder.resolve("shared"));
         } finally {
             LocalCluster.deleteTree(folder);
         }
         System.exit(0);
     }
 
-    private static Node start(LocalNode node) {
+    private static void trainCommands(Path folder) throws IOException {
+        LocalCluster layout = LocalCluster.createOnFreePorts(folder, 3, QUICK_STOP);
+        List<CompletableFuture<Node>> nodes = layout.nodes().stream()
+                .map(node -> CompletableFuture.supplyAsync(() -> start(node), task -> new Thread(task).start()))
+                .toList();
+        nodes.forEach(CompletableFuture::join);
+        COMMANDS.forEach(command -> execute(command, layout.node(1)));
+        nodes.parallelStream().forEach(node -> node.join().close());
+    }
+
+    private static void trainProtocols(Path folder) throws IOException {
+        LocalNode layout = LocalCluster.createOnFreePorts(folder, 1, QUICK_STOP).node(1);
+        List<String> ports = FreePorts.find(3).stream().map(String::valueOf).toList();
+        Node node = start(
+                layout,
+                "partitions.engine=shared",
+                "listen.kafka-port=" + ports.get(0),
+                "listen.amqp-port=" + ports.get(1),
+                "listen.mqtt-port=" + ports.get(2));
+        try {
+            execute(COMMANDS.get(0), layout);
+            ProtocolTraining.main(layout.host(), ports.get(0), ports.get(1), ports.get(2));
+        } catch (IOException e) {
+            Output.error("the archive will lack classes of some protocols: " + e);
+        } finally {
+            node.close();
+        }
+    }
+
+    private static void execute(String command, LocalNode node) {
+        Main.execute((command + " -a " + node.address()).split(" "));
+    }
+
+    private static Node start(LocalNode node, String... settings) {
         try {
             Path config = node.folder().resolve("holdfast.yaml");
-            return Node.start(ConfigSource.load(config, Map.of(), List.of()), Version.current(), reason -> {
+            return Node.start(ConfigSource.load(config, Map.of(), List.of(settings)), Version.current(), reason -> {
                 throw new IllegalStateException(reason);
             });
         } catch (IOException | InterruptedException e) {
