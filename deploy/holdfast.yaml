@@ -165,7 +165,7 @@ limits:
   node-in-flight: 64MiB
   # Bytes of scheduled records per partition. If there are more, the node refuses further ones (TOPIC_FULL).
   scheduled-size: 4GiB
-  # All retained messages of the cluster, on disk. The setting of the node that leads them counts.
+  # All retained messages of the cluster, on disk. Each of their partitions gets an equal part, by the setting of its leader.
   retained-size: 1GiB
   # Number of connections to each port, except the Raft port. The node refuses further ones, and those that its heap cannot hold.
   # One user can have fifteen sixteenths of them. A connection takes 6 to 10 KiB of heap, and 6 KiB more with TLS.
@@ -201,6 +201,9 @@ sessions:
   # Messages that a partition of the topic holdfast-mqtt keeps beyond its retention, because sessions wait for them. At this size it
   # refuses new messages. A filter that has a quarter of it makes the partition refuse the messages of that filter.
   backlog-size: 4GiB
+  # Partitions of the topic holdfast-mqtt, and of the retained messages: 1 to 8. It counts at their first use, from feature level 3 on.
+  # Later, only holdfast-mqtt can get more. Each replica of a partition of retained messages takes up to 8 MiB of heap.
+  message-partitions: 1
 
 live:
   # Number of subscriptions to subjects on this node. Each takes about 300 bytes of heap, besides its connection.

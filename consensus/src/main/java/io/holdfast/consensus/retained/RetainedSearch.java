@@ -24,7 +24,7 @@ public final class RetainedSearch {
     private static final int READ_BYTES_MAX = 8 << 20;
 
     /** Of the messages of a page, unless it has only one. */
-    private static final int PAGE_BYTES_MAX = 512 << 10;
+    public static final int PAGE_BYTES_MAX = 512 << 10;
 
     private final ReadRetainedRequest request;
     private final long nowMs;

@@ -45,7 +45,7 @@ public final class RetainedTable implements ReplicatedTable {
     private static final int REMOVALS_MIN = 256;
 
     private final RetainedRows rows;
-    /** Every partition has this table, and only one needs them. */
+    /** Every partition has this table, and only the shards need them. */
     private final Supplier<ReplacedRows> replaced = Suppliers.memoize(ReplacedRows::new);
 
     private RetainedTableRow head;

@@ -73,6 +73,7 @@ public enum Setting {
     TRANSACTIONS_IDLE_EXPIRY("transactions.idle-expiry", "168h"),
     SESSIONS_MEMORY("sessions.memory", "96MiB"),
     SESSIONS_BACKLOG_SIZE("sessions.backlog-size", "4GiB"),
+    SESSIONS_MESSAGE_PARTITIONS("sessions.message-partitions", "1"),
     LIVE_SUBSCRIPTIONS("live.subscriptions", "200000"),
     LIVE_SUBSCRIBER_PENDING("live.subscriber-pending", "64MiB"),
     LIVE_NODE_PENDING("live.node-pending", "128MiB"),

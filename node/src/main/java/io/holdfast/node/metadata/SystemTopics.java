@@ -13,7 +13,7 @@ public final class SystemTopics {
     /** The same for transactional ids. */
     public static final String TRANSACTIONS = "__holdfast-transactions";
 
-    /** Its only partition stores the retained messages. */
+    /** The same for the subjects of retained messages. */
     public static final String RETAINED = "__holdfast-retained";
 
     private SystemTopics() {}

@@ -1,7 +1,9 @@
 package io.holdfast.node.request;
 
 import com.google.protobuf.MessageLite;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -29,6 +31,22 @@ public record Page<T>(List<T> items, String nextToken) {
                         .toList();
         List<T> items = ResponseSize.fitting(rest.subList(0, Math.min(most, rest.size())));
         return new Page<>(items, items.size() == rest.size() ? "" : key.apply(items.get(items.size() - 1)));
+    }
+
+    /** Merges the pages of several shards. The result ends where the first has stopped, since that one may have further keys before the others. */
+    public static <T> Page<T> merge(List<Page<T>> shards, Function<T, String> key, Comparator<String> order, int most) {
+        Optional<String> end = shards.stream()
+                .map(Page::nextToken)
+                .filter(token -> !token.isEmpty())
+                .min(order);
+        List<T> all = shards.stream()
+                .flatMap(shard -> shard.items.stream())
+                .filter(item -> end.isEmpty() || order.compare(key.apply(item), end.get()) <= 0)
+                .sorted(Comparator.comparing(key, order))
+                .toList();
+        return all.size() > most
+                ? new Page<>(all.subList(0, most), key.apply(all.get(most - 1)))
+                : new Page<>(all, end.orElse(""));
     }
 
     /** The most items of a page, for the size that a request names. */

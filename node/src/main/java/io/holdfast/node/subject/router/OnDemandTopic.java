@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A topic of one partition that its first use creates, from feature level 2 on. Any thread; no method blocks. */
+/** A topic for MQTT's messages that its first use creates, from feature level 2 on. Any thread; no method blocks. */
 public final class OnDemandTopic {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -54,7 +54,10 @@ public final class OnDemandTopic {
 
     private CreateTopicCommand plan(MetadataImage image) {
         FeatureLevel.require(image, FeatureLevel.SECOND, "the topic " + name);
-        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, 1, 0, 1).toBuilder()
+        // Older nodes look for retained messages only in the first partition.
+        int partitions = image.supports(FeatureLevel.THIRD) ? node.config().sessionMessagePartitions() : 1;
+        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, partitions, 0, partitions)
+                .toBuilder()
                 .setConfig(config)
                 .build();
     }

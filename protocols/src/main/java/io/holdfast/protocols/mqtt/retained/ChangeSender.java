@@ -1,5 +1,6 @@
 package io.holdfast.protocols.mqtt.retained;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
@@ -15,11 +16,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
- * Sends the changes of all clients of this node to MQTT's retained messages, in their order. One batch is in flight while the next one fills.
- * In memory only; any thread.
+ * Sends the changes of all clients of this node to MQTT's retained messages. Each shard gets its changes in their order, and has one batch
+ * in flight while the next one fills. In memory only; any thread.
  */
 final class ChangeSender {
     /** How long a change is repeated. */
@@ -30,18 +30,37 @@ final class ChangeSender {
     /** The objects of a waiting change, roughly. */
     private static final int CHANGE_BYTES = 256;
 
-    private final Function<List<RetainChange>, CompletableFuture<List<RetainResult>>> shard;
+    private final Shards shards;
     private final Executor executor;
     private final Timer timer;
     private final int batchBytesMax;
     private final long bytesMax;
     private final MemoryShare share;
 
-    /** Guarded by this object, like all that follows. The batch in flight is not in it. */
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    /** By shard. Until the number of shards is known, the first queue takes all changes. Guarded by this object, like all that follows. */
+    private final List<ShardQueue> queues = new ArrayList<>(List.of(new ShardQueue(0)));
 
     private long bytes;
-    private boolean isSending;
+
+    interface Shards {
+        /** Creates the shards if they do not exist. */
+        CompletableFuture<Integer> count();
+
+        /** One attempt. Call it only when the shard's attempt before has its result. */
+        CompletableFuture<List<RetainResult>> write(int shard, List<RetainChange> changes);
+    }
+
+    private static final class ShardQueue {
+        final int shard;
+        /** The batch in flight is not in it. */
+        final Deque<Waiting> waiting = new ArrayDeque<>();
+
+        boolean isSending;
+
+        ShardQueue(int shard) {
+            this.shard = shard;
+        }
+    }
 
     private record Waiting(RetainChange change, long sinceNanos, CompletableFuture<RetainResult> result) {
         int bytes() {
@@ -50,18 +69,11 @@ final class ChangeSender {
     }
 
     /**
-     * @param shard makes one attempt
      * @param batchBytesMax a single change can be larger
      * @param bytesMax of all changes without a result
      */
-    ChangeSender(
-            Function<List<RetainChange>, CompletableFuture<List<RetainResult>>> shard,
-            Executor executor,
-            Timer timer,
-            int batchBytesMax,
-            long bytesMax,
-            MemoryShare share) {
-        this.shard = shard;
+    ChangeSender(Shards shards, Executor executor, Timer timer, int batchBytesMax, long bytesMax, MemoryShare share) {
+        this.shards = shards;
         this.executor = executor;
         this.timer = timer;
         this.batchBytesMax = batchBytesMax;
@@ -81,42 +93,64 @@ final class ChangeSender {
             }
             bytes += one.bytes();
             share.take(one.bytes());
-            waiting.add(one);
-            if (isSending) {
-                return one.result;
-            }
-            isSending = true;
+            enqueue(one);
         }
-        executor.execute(this::next);
         return one.result;
     }
 
-    /** After a failure, the next attempt takes a new batch, because each change has its own deadline. */
-    private void next() {
-        Retry.every(RETRY_AFTER, timer).run(this::sendBatch, failure -> true);
+    private void enqueue(Waiting one) {
+        ShardQueue queue = queues.get(RetainedShards.shardOf(one.change.getSubject(), queues.size()));
+        queue.waiting.add(one);
+        if (!queue.isSending) {
+            queue.isSending = true;
+            executor.execute(() -> next(queue));
+        }
     }
 
-    private CompletableFuture<List<RetainResult>> sendBatch() {
-        List<Waiting> batch = takeBatch();
+    /** After a failure, the next attempt takes a new batch, because each change has its own deadline. */
+    private void next(ShardQueue queue) {
+        Retry.every(RETRY_AFTER, timer).run(() -> sendBatch(queue), failure -> true);
+    }
+
+    private CompletableFuture<List<RetainResult>> sendBatch(ShardQueue queue) {
+        List<Waiting> batch = takeBatch(queue);
         if (batch.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
         // The result comes on the thread that applies entries.
-        return CompletableFuture.completedFuture(
-                        batch.stream().map(Waiting::change).toList())
-                .thenCompose(shard)
+        return FutureFailures.caught(shards::count)
+                .thenCompose(count -> spread(batch, count)
+                        ? CompletableFuture.completedFuture(List.<RetainResult>of())
+                        : shards.write(
+                                queue.shard, batch.stream().map(Waiting::change).toList()))
                 .whenCompleteAsync(
                         (results, failure) -> {
                             if (failure == null) {
-                                answered(batch, results);
+                                answered(queue, batch, results);
                             } else {
-                                failed(batch, Errors.refusal(failure));
+                                failed(queue, batch, Errors.refusal(failure));
                             }
                         },
                         executor);
     }
 
-    private synchronized List<Waiting> takeBatch() {
+    /** If there are more shards than queues, empties the first batch and the first queue into the right queues, and returns true. */
+    private synchronized boolean spread(List<Waiting> batch, int shardCount) {
+        if (queues.size() >= shardCount) {
+            return false;
+        }
+        while (queues.size() < shardCount) {
+            queues.add(new ShardQueue(queues.size()));
+        }
+        batch.addAll(queues.get(0).waiting);
+        queues.get(0).waiting.clear();
+        batch.forEach(this::enqueue);
+        batch.clear();
+        return true;
+    }
+
+    private synchronized List<Waiting> takeBatch(ShardQueue queue) {
+        Deque<Waiting> waiting = queue.waiting;
         List<Waiting> batch = new ArrayList<>();
         long room = batchBytesMax;
         while (!waiting.isEmpty()
@@ -125,7 +159,7 @@ final class ChangeSender {
             room -= roomFor(waiting.element());
             batch.add(waiting.remove());
         }
-        isSending = !batch.isEmpty();
+        queue.isSending = !batch.isEmpty();
         return batch;
     }
 
@@ -134,22 +168,22 @@ final class ChangeSender {
         return one.change.hasWithdraws() ? batchBytesMax : one.bytes();
     }
 
-    private void answered(List<Waiting> batch, List<RetainResult> results) {
+    private void answered(ShardQueue queue, List<Waiting> batch, List<RetainResult> results) {
         release(batch);
-        next();
+        next(queue);
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).result.complete(results.get(i));
         }
     }
 
-    private void failed(List<Waiting> batch, Refusal why) {
+    private void failed(ShardQueue queue, List<Waiting> batch, Refusal why) {
         boolean isFinal = why.reason() == ErrorReason.ERROR_REASON_INVALID_REQUEST;
-        List<Waiting> ended = isFinal ? batch : putBackAndTakeOld(batch);
+        List<Waiting> ended = isFinal ? batch : putBackAndTakeOld(queue.waiting, batch);
         release(ended);
         ended.forEach(one -> one.result.completeExceptionally(isFinal ? why : why.withUnknownOutcome()));
     }
 
-    private synchronized List<Waiting> putBackAndTakeOld(List<Waiting> batch) {
+    private synchronized List<Waiting> putBackAndTakeOld(Deque<Waiting> waiting, List<Waiting> batch) {
         for (int i = batch.size() - 1; i >= 0; i--) {
             waiting.addFirst(batch.get(i));
         }

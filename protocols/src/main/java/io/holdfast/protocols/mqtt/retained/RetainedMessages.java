@@ -33,7 +33,7 @@ public final class RetainedMessages {
 
     private final NodeContext node;
     private final Limits limits;
-    private final RetainedShard shard;
+    private final RetainedShards shards;
     private final ChangeSender sender;
     private final UndeliveredMessages undelivered;
 
@@ -58,16 +58,16 @@ public final class RetainedMessages {
         undelivered = new UndeliveredMessages(node, bus);
         this.node = node;
         limits = node.config().limits();
-        shard = new RetainedShard(node, log.appends(), router.recentMetadata());
+        shards = new RetainedShards(node, log.appends(), router.recentMetadata());
         sender = new ChangeSender(
-                shard::write,
+                shards,
                 node.executor(),
                 Timer.of(node.timer(), node.executor()),
                 Math.min(BATCH_BYTES_MAX, limits.batchBytesMax()),
                 limits.nodeBytesInFlightMax() / 2,
                 node.memory().share(MemoryUse.WRITES));
-        node.api().addInternal(shard.service(undelivered));
-        node.api().add(new RetainedOperations(node, shard, this).service());
+        node.api().addInternal(shards.service(undelivered));
+        node.api().add(new RetainedOperations(node, shards, this).service());
     }
 
     /**
@@ -81,7 +81,7 @@ public final class RetainedMessages {
                 .setAfter(after == null ? "" : after.toString())
                 .setMessagesMax(messagesMax);
         filters.forEach(filter -> request.addFilters(filter.toString()));
-        return shard.read(request.build())
+        return shards.read(request.build())
                 .thenApply(page -> new Page(
                         page.getMessagesList().stream()
                                 .map(found -> new Retained(
@@ -159,7 +159,7 @@ public final class RetainedMessages {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
                         "delete retained messages, or raise limits.retained-size: together they may have "
-                                + limits.retainedBytesMax() + " bytes");
+                                + limits.retainedBytesMax() + " bytes, in equal parts for their partitions");
             }
             if (result == RetainResult.RETAIN_RESULT_DISK_FULL) {
                 throw Refusal.later(

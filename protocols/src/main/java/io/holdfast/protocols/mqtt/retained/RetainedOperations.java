@@ -39,12 +39,12 @@ final class RetainedOperations {
     private static final int MESSAGES_MAX = 1_000;
 
     private final NodeContext node;
-    private final RetainedShard shard;
+    private final RetainedShards shards;
     private final RetainedMessages messages;
 
-    RetainedOperations(NodeContext node, RetainedShard shard, RetainedMessages messages) {
+    RetainedOperations(NodeContext node, RetainedShards shards, RetainedMessages messages) {
         this.node = node;
-        this.shard = shard;
+        this.shards = shards;
         this.messages = messages;
     }
 
@@ -67,7 +67,7 @@ final class RetainedOperations {
         if (request.hasValueBytesMax()) {
             read.setValueBytesMax(request.getValueBytesMax());
         }
-        return (context.acceptsAnyReplica() ? CompletableFuture.completedFuture(shard.isKnown()) : shard.exists())
+        return (context.acceptsAnyReplica() ? CompletableFuture.completedFuture(shards.isKnown()) : shards.exists())
                 .thenCompose(exists -> {
                     if (!exists) {
                         return CompletableFuture.completedFuture(ReadRetainedResponse.getDefaultInstance());
@@ -87,7 +87,7 @@ final class RetainedOperations {
     /** A search can stop at a subject that does not match. The caller may not see that one, so it cannot be the token. */
     private CompletableFuture<ReadRetainedResponse> visiblePage(RequestContext context, ReadRetainedRequest read) {
         SubjectFilter filter = SubjectFilter.parse(read.getFilters(0));
-        return (context.acceptsAnyReplica() ? shard.readAnyReplica(read) : shard.read(read)).thenCompose(page -> {
+        return (context.acceptsAnyReplica() ? shards.readAnyReplica(read) : shards.read(read)).thenCompose(page -> {
             if (page.getNext().isEmpty() || filter.matches(Subject.parse(page.getNext()))) {
                 return CompletableFuture.completedFuture(page);
             }
@@ -143,7 +143,7 @@ final class RetainedOperations {
 
     /** Deletes page by page, while the caller waits. */
     private CompletableFuture<Long> deleteFrom(RequestContext context, ReadRetainedRequest read, long before) {
-        return shard.read(read)
+        return shards.read(read)
                 .thenCompose(page -> changeAll(page.getMessagesList().stream()
                                 .map(found -> RetainChange.newBuilder()
                                         .setSubject(found.getSubject())

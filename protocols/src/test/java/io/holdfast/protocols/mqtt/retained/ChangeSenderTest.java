@@ -15,14 +15,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class ChangeSenderTest {
+class ChangeSenderTest implements ChangeSender.Shards {
     private static final Refusal NO_LEADER = Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "no leader");
 
     private final SteppedTime time = new SteppedTime();
     private final List<List<String>> batches = new ArrayList<>();
     private CompletableFuture<List<RetainResult>> answer;
+    private CompletableFuture<Integer> count = CompletableFuture.completedFuture(1);
     private boolean isDown;
-    private final ChangeSender sender = new ChangeSender(this::write, time, time, 600, 1_000, MemoryShare.of(1_000));
+    private final ChangeSender sender = new ChangeSender(this, time, time, 600, 1_000, MemoryShare.of(1_000));
 
     @Test
     void shouldRepeatABatchBeforeTheLaterChanges() {
@@ -59,14 +60,38 @@ class ChangeSenderTest {
         assertThat(later).isCompleted();
     }
 
+    @Test
+    void shouldSpreadEarlyChangesInOrderAndLetNoShardWaitForAnother() {
+        count = new CompletableFuture<>();
+        CompletableFuture<RetainResult> stuck = send("b");
+        time.run();
+        CompletableFuture<RetainResult> other = send("a");
+        send("c");
+
+        count.complete(2);
+        time.run();
+        confirm();
+
+        assertThat(batches).containsExactly(List.of("b", "c"), List.of("a"));
+        assertThat(stuck).isNotDone();
+        assertThat(other).isCompleted();
+    }
+
     private CompletableFuture<RetainResult> send(String subject) {
         return sender.send(RetainChange.newBuilder().setSubject(subject).build());
     }
 
-    private CompletableFuture<List<RetainResult>> write(List<RetainChange> changes) {
+    @Override
+    public CompletableFuture<Integer> count() {
+        return count;
+    }
+
+    @Override
+    public CompletableFuture<List<RetainResult>> write(int shard, List<RetainChange> changes) {
         if (isDown) {
             throw NO_LEADER;
         }
+        assertThat(changes).allMatch(one -> RetainedShards.shardOf(one.getSubject(), count.join()) == shard);
         batches.add(changes.stream().map(RetainChange::getSubject).toList());
         answer = new CompletableFuture<>();
         return answer;

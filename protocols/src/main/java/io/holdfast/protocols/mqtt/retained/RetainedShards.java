@@ -1,6 +1,5 @@
 package io.holdfast.protocols.mqtt.retained;
 
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.retained.ReplacedRows;
@@ -26,15 +25,21 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.router.OnDemandTopic;
 import io.holdfast.node.subject.router.RecentMetadata;
+import io.holdfast.record.KeyHash;
 import io.holdfast.v1.TopicConfig;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
-/** The partition that has the retained MQTT messages, wherever its leader is. The first write creates it. Any thread; no method blocks. */
-final class RetainedShard {
+/**
+ * The partitions that have the retained MQTT messages, wherever their leaders are. The first write creates them, and their number never
+ * changes. Any thread; no method blocks.
+ */
+final class RetainedShards implements ChangeSender.Shards {
     /** The time of one attempt. A leader that is cut off may never answer. */
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
 
@@ -45,7 +50,7 @@ final class RetainedShard {
     private final long run = ThreadLocalRandom.current().nextLong();
     private final AtomicLong writes = new AtomicLong();
 
-    RetainedShard(NodeContext node, AppendValidator appends, RecentMetadata recentMetadata) {
+    RetainedShards(NodeContext node, AppendValidator appends, RecentMetadata recentMetadata) {
         this.node = node;
         this.appends = appends;
         this.recentMetadata = recentMetadata;
@@ -74,23 +79,33 @@ final class RetainedShard {
         });
     }
 
-    /** One attempt. Call it only when the one before has its result. */
-    CompletableFuture<List<RetainResult>> write(List<RetainChange> changes) {
+    /** Stored rows depend on this function. */
+    static int shardOf(String subject, int shards) {
+        return KeyHash.partition(KeyHash.of(subject.getBytes(StandardCharsets.UTF_8)), shards);
+    }
+
+    @Override
+    public CompletableFuture<Integer> count() {
+        return topic.ensure().thenApply(TopicRow::getAssignmentsCount);
+    }
+
+    @Override
+    public CompletableFuture<List<RetainResult>> write(int shard, List<RetainChange> changes) {
         WriteRetainedRequest request = WriteRetainedRequest.newBuilder()
+                .setShard(shard)
                 .addAllChanges(changes)
                 .setAttempt(RetainAttempt.newBuilder()
                         .setNode(node.state().nodeId())
                         .setRun(run)
                         .setNumber(writes.incrementAndGet()))
                 .build();
-        return topic.ensure()
-                .thenCompose(row -> GrpcFutures.outsideRequest(() -> node.forwarder()
+        return GrpcFutures.outsideRequest(() -> node.forwarder()
                         .run(
                                 attempt(),
-                                group(row),
+                                group(shard),
                                 () -> writeHere(request),
                                 leader -> RetainedNodeServiceGrpc.newFutureStub(leader)
-                                        .writeRetained(request))))
+                                        .writeRetained(request)))
                 .thenApply(response -> response.getReply().getResultsList());
     }
 
@@ -100,9 +115,9 @@ final class RetainedShard {
         RetainCommand command = RetainCommand.newBuilder()
                 .addAllChanges(request.getChangesList())
                 .setAttempt(request.getAttempt())
-                .setBytesMax(isDiskFull ? 0 : node.config().limits().retainedBytesMax())
+                .setBytesMax(isDiskFull ? 0 : node.config().limits().retainedBytesMax() / row().getAssignmentsCount())
                 .build();
-        PartitionReplica replica = leaderReplica();
+        PartitionReplica replica = appends.leaderReplica(group(request.getShard()));
         return replica.activate()
                 .thenCompose(
                         ok -> replica.propose(RetainedTable.TYPE, completed(command, replica), RetainReply.parser()))
@@ -137,16 +152,25 @@ final class RetainedShard {
         return topic.find() != null;
     }
 
-    /** Like {@link #read}, without a leader. The shard must exist. */
+    /** Like {@link #read}, without a leader. The shards must exist. */
     CompletableFuture<ReadRetainedResponse> readAnyReplica(ReadRetainedRequest request) {
-        return ask(attempt().withAnyReplica(true), request);
+        return search(request, part -> ask(attempt().withAnyReplica(true), part));
     }
 
     /** Fails with a refusal. */
     CompletableFuture<ReadRetainedResponse> read(ReadRetainedRequest request) {
         return exists().thenCompose(exists -> exists
-                ? GrpcFutures.outsideRequest(() -> askLeader(request, true))
+                ? search(request, part -> askLeader(part, true))
                 : CompletableFuture.completedFuture(ReadRetainedResponse.getDefaultInstance()));
+    }
+
+    private CompletableFuture<ReadRetainedResponse> search(
+            ReadRetainedRequest request, Function<ReadRetainedRequest, CompletableFuture<ReadRetainedResponse>> ask) {
+        return ShardedSearch.run(
+                request,
+                row().getAssignmentsCount(),
+                (shard, part) -> GrpcFutures.outsideRequest(
+                        () -> ask.apply(part.toBuilder().setShard(shard).build())));
     }
 
     /** @param mayRepeat the forwarder does not repeat a call to a leader that has died meanwhile */
@@ -160,26 +184,26 @@ final class RetainedShard {
         return node.forwarder()
                 .read(
                         context,
-                        group(node.state().topic(SystemTopics.RETAINED)),
+                        group(request.getShard()),
                         () -> readHere(context, request),
                         leader -> RetainedNodeServiceGrpc.newFutureStub(leader).readRetained(request),
                         ReadRetainedResponse.getDefaultInstance());
     }
 
     private CompletableFuture<ReadRetainedResponse> readHere(RequestContext context, ReadRetainedRequest request) {
-        return appends.readableReplica(context, group(node.state().topic(SystemTopics.RETAINED)))
+        return appends.readableReplica(context, group(request.getShard()))
                 .thenApplyAsync(replica -> RetainedSearch.of(replica, request), node.executor());
-    }
-
-    private PartitionReplica leaderReplica() {
-        return appends.leaderReplica(group(node.state().topic(SystemTopics.RETAINED)));
     }
 
     private RequestContext attempt() {
         return node.ownRequest().withDeadline(ATTEMPT);
     }
 
-    private static GroupId group(TopicRow row) {
-        return MetadataImage.group(row, 0);
+    private GroupId group(int shard) {
+        return node.state().group(row(), shard);
+    }
+
+    private TopicRow row() {
+        return node.state().topic(SystemTopics.RETAINED);
     }
 }
