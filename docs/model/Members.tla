@@ -1,5 +1,5 @@
 ------------------------------- MODULE Members -------------------------------
-(* How a group of the shared engine elects leaders, commits entries and changes its members. See ../design/shared-engine.md. *)
+(* How a group of the shared engine elects leaders, commits entries and changes its members. See README.md. *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS
