@@ -236,7 +236,7 @@ public final class LocalCluster {
     /** Trades the top rate of the nodes for low latency from their first seconds on. Has no effect on a secured cluster. */
     public void preferQuickWarmUp() {
         if (security.certificates() == null) {
-            setMoreJvmOptions(List.of(JvmOptions.QUICK_COMPILER_ONLY));
+            setMoreJvmOptions(JvmOptions.QUICK_COMPILER_ONLY);
         }
     }
 

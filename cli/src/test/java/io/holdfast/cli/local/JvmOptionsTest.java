@@ -14,7 +14,7 @@ class JvmOptionsTest {
     private static final Path LAUNCHER = Path.of("..", "holdfast");
     private static final Pattern TUNING = Pattern.compile("-XX:[^\\s\";]+");
     /** The launcher starts short commands with these, and never a server. */
-    private static final List<String> OF_SHORT_COMMANDS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> OF_SHORT_COMMANDS = List.of("-XX:+UseSerialGC");
 
     /** The launcher asks Java for the memory of the machine with these. */
     private static final List<String> OF_SIZING =
@@ -24,7 +24,7 @@ class JvmOptionsTest {
     void shouldStartANodeAsTheLauncherDoes() throws IOException {
         String launcher = Files.readString(LAUNCHER);
 
-        assertThat(JvmOptions.forNode(List.of()))
+        assertThat(JvmOptions.forNode(JvmOptions.QUICK_COMPILER_ONLY))
                 .isNotEmpty()
                 .allSatisfy(option -> assertThat(launcher).contains(option));
     }
@@ -39,7 +39,7 @@ class JvmOptionsTest {
                 .toList();
 
         assertThat(tuned).isNotEmpty();
-        assertThat(JvmOptions.forNode(List.of())).containsAll(tuned);
+        assertThat(JvmOptions.forNode(JvmOptions.QUICK_COMPILER_ONLY)).containsAll(tuned);
     }
 
     /** A JVM that uses the launcher's archive cannot write another one: it does not even start. */
