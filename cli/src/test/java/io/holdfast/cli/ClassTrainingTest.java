@@ -24,7 +24,8 @@ class ClassTrainingTest {
             ProtocolTraining.main(host, "7404", "7405", "7406");
 
             String consume = "consume " + ProtocolTraining.TOPIC + " -n 4 -a " + host + ":7400";
-            assertThat(CommandRun.withInput(new byte[0], consume.split(" ")).out()).asString(UTF_8)
+            assertThat(CommandRun.withInput(new byte[0], consume.split(" ")).out())
+                    .asString(UTF_8)
                     .contains("training");
         }
     }

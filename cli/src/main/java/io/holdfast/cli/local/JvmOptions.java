@@ -31,7 +31,8 @@ final class JvmOptions {
      * Turns the optimizing compiler off. Code that waits for that compiler counts each branch and call, which makes a new node several times
      * slower for minutes. The price is a lower top rate, and slow encryption. Java would also shrink its code cache to 48 MB.
      */
-    static final List<String> QUICK_COMPILER_ONLY = List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m");
+    static final List<String> QUICK_COMPILER_ONLY =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m");
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
