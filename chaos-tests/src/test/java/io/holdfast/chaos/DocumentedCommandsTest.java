@@ -112,7 +112,7 @@ class DocumentedCommandsTest {
     }
 
     /** The files of the project. Other modules may be writing their {@code target} folders, so it does not enter them. */
-    private static List<Path> sources() throws IOException {
+    static List<Path> sources() throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
             @Override

@@ -97,7 +97,7 @@ class DocumentedLinksTest {
         all.assertAll();
     }
 
-    private static List<Path> pages() throws IOException {
+    static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
         for (String folder : List.of("docs", "examples", "proto")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
