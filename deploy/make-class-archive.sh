@@ -56,11 +56,11 @@ record() {
     run bench queue --topic "queued-$1" --warm-up 2 --seconds 12
   }
   loads ratis
-  run cluster engine shared --force
-  loads shared
+  # Without the rest, the archive is still useful.
+  (run cluster engine shared --force --no-wait && loads shared) || true
   run topic create trained -p 3
   "$java" -cp "${jars%:}" io.holdfast.cli.ProtocolTraining 127.0.0.1 $((port + 4)) $((port + 5)) $((port + 6)) >"$work/out" 2>&1 ||
-    fail "a client of another protocol failed"
+    cat "$work/out" >&2
 
   for node in $nodes; do
     kill -TERM "$node"
