@@ -11,15 +11,16 @@ final class JvmOptions {
     private static final int NATIVE_ACCESS_SINCE = 24;
 
     /**
-     * A method is optimized after ten times as many calls as by default, and with less inlining. With the defaults, the optimizing compiler
-     * takes half of a node's processor time for minutes on a small machine, mostly for methods that are rarely called. Methods that matter
-     * reach this number of calls within seconds.
+     * Code is slow while it is profiled for the optimizing compiler, and with the defaults that compiler takes half of a small machine for
+     * minutes. So while it has work, a method runs without profiling for 16,384 calls, and rare methods stay there. The others are profiled
+     * briefly, and optimized with less inlining.
      */
     private static final List<String> COMPILER = List.of(
-            "-XX:Tier4InvocationThreshold=50000",
-            "-XX:Tier4MinInvocationThreshold=6000",
-            "-XX:Tier4CompileThreshold=150000",
-            "-XX:Tier4BackEdgeThreshold=400000",
+            "-XX:Tier3DelayOn=0",
+            "-XX:Tier3DelayOff=1000",
+            "-XX:Tier2InvokeNotifyFreqLog=14",
+            "-XX:Tier2BackedgeNotifyFreqLog=17",
+            "-XX:Tier4InvocationThreshold=2000",
             "-XX:FreqInlineSize=120",
             "-XX:InlineSmallCode=1000",
             "-XX:MaxInlineLevel=9",
@@ -28,8 +29,8 @@ final class JvmOptions {
             "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02");
 
     /**
-     * Turns the optimizing compiler off. Code that waits for that compiler counts each branch and call, which makes a new node several times
-     * slower for minutes. The price is a lower top rate, and slow encryption. Java would also shrink its code cache to 48 MB.
+     * Turns the optimizing compiler off. Its work and its profiling slow a new node for minutes. The price is a lower top rate, and slow
+     * encryption. Java would also shrink its code cache to 48 MB.
      */
     static final List<String> QUICK_COMPILER_ONLY =
             List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m");
