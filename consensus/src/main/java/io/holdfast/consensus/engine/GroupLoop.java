@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.AwakeClock;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.WakeUps;
@@ -356,7 +357,7 @@ final class GroupLoop implements Closeable {
         links.sockets().poll(isBusy ? 0 : tickAtMs - System.nanoTime() / 1_000_000, tasks::isEmpty);
         nowMs = System.nanoTime() / 1_000_000;
         if (nowMs >= tickAtMs) { // before the tasks, which can include the ticks of groups
-            links.nodes().excludePause(tickedAtMs, nowMs);
+            excludePause();
         }
         links.beginTurn(this::touch);
         runTasks();
@@ -364,6 +365,15 @@ final class GroupLoop implements Closeable {
             tick();
         }
         finishTurn();
+    }
+
+    /** The time in which this loop could not read is no silence of other nodes. */
+    private void excludePause() {
+        long pauseMs = nowMs - tickedAtMs - AwakeClock.STEP_MS_MAX;
+        if (pauseMs > 0) {
+            links.nodes().excludePause(tickedAtMs, nowMs);
+            groups.values().forEach(group -> group.member().excludePause(pauseMs, nowMs));
+        }
     }
 
     /** Leaves tasks for the next turn if they would delay the flush, or the signs of life. */

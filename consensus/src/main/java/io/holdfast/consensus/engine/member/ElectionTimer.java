@@ -70,6 +70,10 @@ final class ElectionTimer {
         restart(nowMs);
     }
 
+    void excludePause(long pauseMs, long nowMs) {
+        leaderSeenMs = Math.min(leaderSeenMs + pauseMs, nowMs);
+    }
+
     /** Whether the leader was heard from so recently that no other member should depose it. */
     boolean hears(String leader, long nowMs) {
         return nowMs - silentSince(leader) < timing.electionMin();

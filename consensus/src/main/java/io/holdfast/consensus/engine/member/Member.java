@@ -232,6 +232,11 @@ public final class Member {
         }
     }
 
+    /** The owner has delivered no messages for this time, so the leader could not mention the group. */
+    public void excludePause(long pauseMs, long nowMs) {
+        timer.excludePause(pauseMs, nowMs);
+    }
+
     /**
      * The leader is known to have failed, or not to lead any more.
      *
