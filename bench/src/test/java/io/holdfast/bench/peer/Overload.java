@@ -22,6 +22,9 @@ final class Overload {
     /** As many as fill a batch of Kafka's producer. */
     private static final int RECORDS_PER_PARTITION = 15;
 
+    /** The first step is repeated while partitions are still being activated, or the producers catch up. */
+    private static final int UNSTEADY_STEPS_MAX = 10;
+
     private final AtomicLong stored = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private volatile long rate;
@@ -39,6 +42,9 @@ final class Overload {
         load.start(target, "busy", Integer.parseInt(given.get("partitions")), PRODUCERS);
         load.measure("warm-up", Integer.parseInt(given.get("warm")));
         long best = load.measure("step", seconds);
+        for (int i = 0; i < UNSTEADY_STEPS_MAX && Math.abs(best - load.rate) > load.rate / 10; i++) {
+            best = load.measure("step", seconds);
+        }
         while (load.rate < 2 * best) {
             load.rate *= 2;
             best = Math.max(best, load.measure("step", seconds));
