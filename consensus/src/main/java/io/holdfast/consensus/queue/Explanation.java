@@ -112,8 +112,7 @@ final class Explanation {
                 boolean due = status.dueMs() <= clockMs;
                 answer.setPhase(due ? RecordPhase.RECORD_PHASE_READY : RecordPhase.RECORD_PHASE_WAITING)
                         .setRemaining(duration(status.dueMs() - clockMs))
-                        .addExplanation("It failed " + status.failed() + " times"
-                                + (failure == null ? "" : ", the last time because: " + failure.reason()) + ".")
+                        .addExplanation(failures(status) + ".")
                         .addExplanation(
                                 due
                                         ? "Its retry is due."
@@ -132,10 +131,7 @@ final class Explanation {
             }
             case RUN_PHASE_PARKED ->
                 answer.setPhase(RecordPhase.RECORD_PHASE_PARKED)
-                        .addExplanation("It failed " + status.failed() + " times"
-                                + (failure == null || failure.reason().isEmpty()
-                                        ? ""
-                                        : ", the last time because: " + failure.reason())
+                        .addExplanation(failures(status)
                                 + ", and the group delivers no later record of its key before this one is decided.")
                         .addExplanation("It waits for a decision: accept, retry or reject (holdfast queue decide).");
             case RUN_PHASE_DEAD -> explainDead(state, offset, answer);
@@ -155,6 +151,12 @@ final class Explanation {
                         + policy.filter().text() + ".")
                 .addExplanation("The group passes over it, and never delivers it.")
                 .build();
+    }
+
+    private static String failures(Status status) {
+        Status.Failure last = status.failure();
+        return "It failed " + status.failed() + " times"
+                + (last == null || last.reason().isEmpty() ? "" : ", the last time because: " + last.reason());
     }
 
     /** Reasons that apply only to records that were never delivered. */
