@@ -7,6 +7,7 @@ import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueOrder;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -65,6 +66,25 @@ class KeyBacklogTest {
 
         assertThat(next).isEqualTo(BACKLOG);
         assertThat(partition.reads).isLessThan(3 * BACKLOG);
+    }
+
+    @Test
+    void shouldReadManyMixedBacklogsOnlyAFewTimes() {
+        Random random = new Random(1);
+        partition.keys.replaceAll(any -> "key " + random.nextInt(200));
+        queues.keyMemory.limitTo(1); // so that the lists are much shorter than the backlogs
+        long delivered = 0;
+
+        for (List<LeasedRecord> leased = poll(); !leased.isEmpty(); leased = poll()) {
+            delivered += leased.size();
+            partition.slow = true; // the accepts share entries
+            queues.settle(Outcome.OUTCOME_ACCEPT, leased);
+            partition.slow = false;
+            partition.applyNext();
+        }
+
+        assertThat(delivered).isEqualTo(BACKLOG);
+        assertThat(partition.reads).isLessThan(4 * BACKLOG);
     }
 
     @Test
