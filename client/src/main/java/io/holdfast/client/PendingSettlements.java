@@ -25,6 +25,7 @@ final class PendingSettlements {
 
     private final Deque<Pending> waiting = new ArrayDeque<>();
     private final Deque<List<Pending>> inFlight = new ArrayDeque<>();
+    private int inFlightMax = REQUESTS_IN_FLIGHT_MAX;
 
     private static final class Pending {
         final Settlement settlement;
@@ -46,6 +47,11 @@ final class PendingSettlements {
         return waiting.isEmpty() && inFlight.isEmpty();
     }
 
+    /** From now on one request is in flight. Several can overtake each other, and the leader refuses an early accept in a run. */
+    void keepOrder() {
+        inFlightMax = 1;
+    }
+
     /** Adds a settlement, which {@link #nextRequest} sends. */
     CompletableFuture<Void> add(Settlement settlement) {
         Pending one = new Pending(settlement);
@@ -56,7 +62,7 @@ final class PendingSettlements {
     /** The next request to send; null if no settlement waits, or enough requests are in flight. */
     @Nullable
     SettleRequest nextRequest() {
-        if (waiting.isEmpty() || inFlight.size() >= REQUESTS_IN_FLIGHT_MAX) {
+        if (waiting.isEmpty() || inFlight.size() >= inFlightMax) {
             return null;
         }
         SettleRequest.Builder request = SettleRequest.newBuilder();

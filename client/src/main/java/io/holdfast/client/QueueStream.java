@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.QueueGroupMessages;
 import io.holdfast.v1.Credit;
+import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.QueueServiceGrpc;
@@ -245,6 +246,9 @@ final class QueueStream {
                 return;
             }
             heardNanos = System.nanoTime();
+            if (response.getPoll().getDeliveriesList().stream().anyMatch(Delivery::getFollows)) {
+                settlements.keepOrder();
+            }
             if (response.getPoll().getGroupId() != 0) {
                 groupId = response.getPoll().getGroupId();
             }
