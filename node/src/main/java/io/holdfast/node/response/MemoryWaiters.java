@@ -18,6 +18,8 @@ final class MemoryWaiters {
     /** More waiters that have connected in the same second are a crowd. */
     private static final int FEW = 4;
 
+    private static final int TURNS_PER_OLDEST = 4;
+
     private static final Comparator<Waiter> BY_WAIT =
             Comparator.comparingLong(Waiter::sinceNanos).thenComparingLong(Waiter::number);
 
@@ -27,10 +29,10 @@ final class MemoryWaiters {
 
     private final SetMultimap<Long, Waiter> bySecond = HashMultimap.create();
 
-    /** Those that are not part of a crowd. */
+    /** Those that are not part of a crowd, or have proved to be fast. */
     private final NavigableSet<Waiter> alone = new TreeSet<>(BY_WAIT);
 
-    private int turn;
+    private long turn;
 
     record Waiter(
             ResponseRecipient recipient,
@@ -47,6 +49,10 @@ final class MemoryWaiters {
     void add(Waiter waiter) {
         byWait.add(waiter);
         byConnection.add(waiter);
+        if (waiter.recipient().isProven()) {
+            alone.add(waiter);
+            return;
+        }
         Set<Waiter> together = connectedWith(waiter);
         if (together.size() < FEW) {
             alone.add(waiter);
@@ -67,16 +73,21 @@ final class MemoryWaiters {
         return byWait.remove(waiter);
     }
 
-    Waiter next() {
-        return switch (Math.floorMod(turn, 4)) {
-            case 0, 1 -> alone.isEmpty() ? byConnection.last() : alone.first();
-            case 2 -> byConnection.last();
-            default -> byWait.first();
-        };
+    boolean hasLone() {
+        return !alone.isEmpty();
     }
 
-    void endTurn() {
-        turn++;
+    Waiter next(boolean prefersLone) {
+        if (prefersLone && hasLone()) {
+            return alone.first();
+        }
+        return turn % TURNS_PER_OLDEST == TURNS_PER_OLDEST - 1 ? byWait.first() : byConnection.last();
+    }
+
+    void endTurn(boolean prefersLone) {
+        if (!prefersLone || !hasLone()) {
+            turn++;
+        }
     }
 
     boolean isEmpty() {

@@ -83,6 +83,10 @@ public final class ResponseRecipient {
 
     /** Connections that have proved to be fast count as an owner of their own, so that they do not wait behind the others. */
     String currentOwner() {
-        return promptBytes < PROOF_BYTES ? owner.get() : "fast " + owner.get();
+        return isProven() ? "fast " + owner.get() : owner.get();
+    }
+
+    boolean isProven() {
+        return promptBytes >= PROOF_BYTES;
     }
 }

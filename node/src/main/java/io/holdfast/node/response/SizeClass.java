@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SizeClass {
 
+    /** A turn for a crowd can last until an eviction, and the evicted client can then come back as a lone one. So these turns are rare. */
+    private static final int TURNS_PER_CROWD = 8;
+
     final long responseBytesMax;
     private final int eighths;
     private final MemoryShare share;
@@ -31,6 +34,7 @@ final class SizeClass {
 
     private long heldBytes;
     private long demotedBytes;
+    private long turn;
 
     /** Under which limits memory is held or awaited. */
     record Account(SizeClass sizeClass, String owner, boolean isDemoted) {
@@ -136,7 +140,7 @@ final class SizeClass {
         for (var next = nextAccount(); next != null; next = nextAccount()) {
             Account account = next.getKey();
             MemoryWaiters line = next.getValue();
-            Waiter waiter = line.next();
+            Waiter waiter = line.next(prefersLone());
             if (!account.isDemoted && isDemoted(waiter.recipient())) {
                 remove(waiter);
                 enqueue(account.demoted(), waiter);
@@ -146,7 +150,8 @@ final class SizeClass {
             if (granted == null) {
                 return;
             }
-            line.endTurn();
+            line.endTurn(prefersLone());
+            turn++;
             waiters.remove(account);
             waiters.put(account, line);
             remove(waiter);
@@ -154,15 +159,20 @@ final class SizeClass {
         }
     }
 
-    /** The waiters of the owner who holds least. Demoted ones come last, unless they hold nothing at all. */
+    private boolean prefersLone() {
+        return turn % TURNS_PER_CROWD != 0;
+    }
+
+    /** The waiters of the owner who holds least. Among equals, lone ones come first, and demoted ones last unless they hold nothing at all. */
     private Map.@Nullable Entry<Account, MemoryWaiters> nextAccount() {
         if (waiters.isEmpty()) {
             return null;
         }
         return waiters.entrySet().stream()
                 .filter(line -> isWithinLimits(line.getKey()))
-                .min(Map.Entry.comparingByKey(Comparator.comparingLong(this::heldBy)
-                        .thenComparing(account -> account.isDemoted && demotedBytes > 0)))
+                .min(Map.Entry.<Account, MemoryWaiters>comparingByKey(Comparator.comparingLong(this::heldBy)
+                                .thenComparing(account -> account.isDemoted && demotedBytes > 0))
+                        .thenComparing(line -> prefersLone() && !line.getValue().hasLone()))
                 .orElse(null);
     }
 }

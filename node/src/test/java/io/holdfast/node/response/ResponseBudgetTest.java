@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ResponseBudgetTest {
@@ -155,6 +157,33 @@ class ResponseBudgetTest {
         }
 
         assertThat(fast).allMatch(CompletableFuture::isDone);
+    }
+
+    /** Their connections take the common memory, so only one of the largest responses fits at a time. */
+    @ParameterizedTest
+    @CsvSource({"false, 40, 15", "true, 40, 30", "true, 180, 60"})
+    void shouldServeTheLargestResponsesBesideTenThousandClients(boolean reconnect, int startSecond, int secondsMax) {
+        root.share(MemoryUse.CONNECTIONS).take(root.share(MemoryUse.CONNECTIONS).available());
+        List<Reader> slow = new ArrayList<>();
+        IntStream.range(0, 10_000)
+                .forEach(i -> slow.add(new Reader(budget.recipient(() -> "port " + i % 5), LARGEST, 1000)));
+        List<CompletableFuture<Void>> fast = new ArrayList<>();
+
+        int second = 0;
+        while (second < 600 && (fast.isEmpty() || !fast.stream().allMatch(CompletableFuture::isDone))) {
+            pass(1);
+            slow.replaceAll(one -> reconnect && one.isEvicted
+                    ? new Reader(one.granted.join().recipient().sibling(), LARGEST, 1000)
+                    : one);
+            if (++second == startSecond) {
+                IntStream.range(0, 10)
+                        .forEach(i -> fast.add(budget.recipient(() -> "port " + i % 5)
+                                .reserve(LARGEST, LARGEST)
+                                .thenAccept(Reservation::close)));
+            }
+        }
+
+        assertThat(second - startSecond).isLessThanOrEqualTo(secondsMax);
     }
 
     @Test
