@@ -111,7 +111,7 @@ class FixtureWriterTest {
                 if (level < 2) {
                     return;
                 }
-                StoredDeclarations declarations = new StoredDeclarations(client);
+                StoredDeclarations declarations = new StoredDeclarations(level, client);
                 declarations.writeFirst();
                 node.stop(PATIENCE);
                 cluster.start(PATIENCE);

@@ -148,7 +148,7 @@ class FixturesTest {
     void shouldOpenDeclarationsFromACheckpointAndTheLog(int level) throws Exception {
         try (Node node = OneNode.start(unzip(level, "ratis-declared"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            StoredDeclarations declarations = new StoredDeclarations(client);
+            StoredDeclarations declarations = new StoredDeclarations(level, client);
             declarations.assertDeclarations();
             declarations.assertPermission();
         }
@@ -179,7 +179,7 @@ class FixturesTest {
 
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
 
-            new StoredDeclarations(client).assertDeclarations();
+            new StoredDeclarations(level, client).assertDeclarations();
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Namespaces, exchanges, queues and bindings, written in two parts: one for a checkpoint, and one for the log after it. */
-record StoredDeclarations(HoldfastClient client) {
+record StoredDeclarations(int level, HoldfastClient client) {
     private static final String SHOP = "shop/eu";
     private static final Exchange EVENTS = Exchange.of("events", Exchange.Type.HEADERS)
             .withNamespace(SHOP)
@@ -35,6 +35,11 @@ record StoredDeclarations(HoldfastClient client) {
     private static final QueueDeclaration REST = QueueDeclaration.of("rest").withNamespace(SHOP);
     private static final QueueDeclaration REPLIES =
             new QueueDeclaration(SHOP, "replies", false, false, true, Map.of(), Set.of());
+    /** From level 3 on. */
+    private static final QueueDeclaration OWNED = QueueDeclaration.of("stomp-subscription-1")
+            .withNamespace(SHOP)
+            .withArguments(Map.of("holdfast-owner", "ann"));
+
     private static final Binding TO_PAID = Binding.toQueue("events", PAID.name(), "")
             .withNamespace(SHOP)
             .withArguments(Map.of("x-match", "any", "paid", true));
@@ -52,6 +57,9 @@ record StoredDeclarations(HoldfastClient client) {
         exchanges().declare(EVENTS);
         exchanges().declare(PAID);
         exchanges().bind(TO_PAID);
+        if (level >= 3) {
+            exchanges().declare(OWNED);
+        }
         client.security().grant(List.of(PERMISSION));
         publish(true);
     }
@@ -75,14 +83,15 @@ record StoredDeclarations(HoldfastClient client) {
 
     /** Checks what a backup contains too. The temporary queue has ended with its process. */
     void assertDeclarations() throws InterruptedException {
-        while (exchanges().queues(SHOP).size() > 2) {
+        List<QueueDeclaration> logged = level >= 3 ? List.of(PAID, REST, OWNED) : List.of(PAID, REST);
+        while (exchanges().queues(SHOP).size() > logged.size()) {
             Thread.sleep(50);
         }
         assertThat(exchanges().exchange(SHOP, "events")).isEqualTo(EVENTS);
         assertThat(exchanges().queues(ExchangeAdmin.ALL_NAMESPACES))
                 .allMatch(DeclaredQueue::ownsTopic)
                 .map(DeclaredQueue::declaration)
-                .containsExactly(PAID, REST);
+                .containsExactlyElementsOf(logged);
         assertThat(exchanges().bindings(SHOP)).containsExactly(TO_PAID, TO_REST);
         publish(true);
         publish(false);
