@@ -69,6 +69,7 @@ final class NodeServices {
                         .around(new MetadataRefresh(state, groups.metadataClient, threads.requests)
                                 .around(operations.remembering(base.server))),
                 threads.requests,
+                threads.streamReads,
                 threads.timer,
                 base.memory);
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));

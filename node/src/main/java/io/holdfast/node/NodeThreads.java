@@ -18,6 +18,7 @@ final class NodeThreads implements AutoCloseable {
     private static final int STARTER_THREADS = 64;
 
     final ExecutorService requests = pool("request", REQUEST_THREADS);
+    final ExecutorService streamReads = pool("stream-read", REQUEST_THREADS / 2);
     final ExecutorService blocking = pool("blocking", BLOCKING_THREADS);
     /** Writes and reads the temporary files of uploads. */
     final ExecutorService uploads = pool("upload", UPLOAD_THREADS);
@@ -67,6 +68,7 @@ final class NodeThreads implements AutoCloseable {
         reconciler.shutdownNow();
         timer.shutdownNow();
         requests.shutdownNow();
+        streamReads.shutdownNow();
         blocking.shutdownNow();
         uploads.shutdownNow();
         receivers.shutdownNow();

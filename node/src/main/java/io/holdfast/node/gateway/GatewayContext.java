@@ -83,6 +83,11 @@ public class GatewayContext {
         return node.executor();
     }
 
+    /** Reads the log for streams, apart from requests. */
+    public Executor streamReads() {
+        return node.streamReads();
+    }
+
     /** Has only one thread, so its tasks must pass their work to the executor. */
     public ScheduledExecutorService timer() {
         return node.timer();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * without buffering more than one or two slices. When a missing condition becomes true, the call continues. A client that does not read
  * therefore uses little memory.
  *
- * <p>Steps run on the executor, one at a time per stream.
+ * <p>Steps run on {@link NodeContext#streamReads}, one at a time per stream.
  */
 final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private static final long OPEN_TIMEOUT_SECONDS = 5;
@@ -144,7 +144,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
 
     private void wake() {
         if (!closed && stepQueued.compareAndSet(false, true)) {
-            node.executor().execute(() -> {
+            node.streamReads().execute(() -> {
                 stepQueued.set(false);
                 step();
             });

@@ -11,6 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
  * The parts of a node that its features use. Each feature adds its services to {@code api}. Immutable.
  *
  * @param executor runs requests; its tasks must not block
+ * @param streamReads reads the log for the streams of gRPC and HTTP. Thousands can be behind at once, and each step of every other request
+ *     would wait for all of them in the queue of the executor
  * @param timer has only one thread, so its tasks must pass their work to an executor
  */
 public record NodeContext(
@@ -23,6 +25,7 @@ public record NodeContext(
         NodeMetrics metrics,
         ApiRegistry api,
         Executor executor,
+        Executor streamReads,
         ScheduledExecutorService timer,
         MemoryBudget memory) {
 

@@ -59,7 +59,18 @@ public final class EmbeddedGateways {
     private static NodeContext node(ClusterState state, ScheduledExecutorService threads) {
         AccessControl access = new AccessControl(state, false, new AuditLog(null));
         return new NodeContext(
-                null, state, null, access, null, null, null, null, threads, threads, TestMemory.ofDefaultNode());
+                null,
+                state,
+                null,
+                access,
+                null,
+                null,
+                null,
+                null,
+                threads,
+                threads,
+                threads,
+                TestMemory.ofDefaultNode());
     }
 
     /**
@@ -79,6 +90,7 @@ public final class EmbeddedGateways {
                 null,
                 new NodeMetrics(registry),
                 null,
+                Runnable::run,
                 Runnable::run,
                 timer,
                 TestMemory.ofDefaultNode());

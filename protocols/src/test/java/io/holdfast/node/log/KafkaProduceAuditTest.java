@@ -79,7 +79,18 @@ class KafkaProduceAuditTest {
     /** Sends the request as a client that has no permissions. */
     private void produce() {
         NodeContext node = new NodeContext(
-                null, state, null, access, null, null, null, null, Runnable::run, null, TestMemory.ofDefaultNode());
+                null,
+                state,
+                null,
+                access,
+                null,
+                null,
+                null,
+                null,
+                Runnable::run,
+                Runnable::run,
+                null,
+                TestMemory.ofDefaultNode());
         new KafkaProduce(new KafkaContext(
                         new GatewayContext(node, null, null), node, null, new BatchWriter(state, access, null)))
                 .produce(

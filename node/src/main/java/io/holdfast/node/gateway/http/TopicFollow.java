@@ -77,7 +77,7 @@ final class TopicFollow implements LogFollower.ResponseSource {
         this.positions = positions;
         this.json = json;
         this.stream = stream;
-        this.inOrder = MoreExecutors.newSequentialExecutor(gateway.executor());
+        this.inOrder = MoreExecutors.newSequentialExecutor(gateway.streamReads());
         this.follower = new LogFollower(
                 Positions.PARTITIONS_MAX,
                 context.connection(),

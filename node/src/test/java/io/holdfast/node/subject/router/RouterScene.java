@@ -100,6 +100,7 @@ final class RouterScene {
                         new NodeMetrics(metrics),
                         null,
                         time,
+                        time,
                         never,
                         TestMemory.ofDefaultNode()),
                 bus,

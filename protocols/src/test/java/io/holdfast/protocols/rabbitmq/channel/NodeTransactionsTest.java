@@ -44,6 +44,7 @@ class NodeTransactionsTest {
                     null,
                     null,
                     Runnable::run,
+                    Runnable::run,
                     null,
                     TestMemory.ofDefaultNode()),
             new Coordinator(),

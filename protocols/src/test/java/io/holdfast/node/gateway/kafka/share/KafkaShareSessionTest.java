@@ -76,6 +76,7 @@ class KafkaShareSessionTest {
                 null,
                 null,
                 Runnable::run,
+                Runnable::run,
                 null,
                 TestMemory.ofDefaultNode());
         return new KafkaContext(new GatewayContext(node, operations, null), node, null, null);

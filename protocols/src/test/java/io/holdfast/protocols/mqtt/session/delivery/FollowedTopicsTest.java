@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 
 class FollowedTopicsTest {
     /** Homes that list their subjects need nothing of it. */
-    private static final NodeContext NODE =
-            new NodeContext(null, null, null, null, null, null, null, null, null, null, TestMemory.ofDefaultNode());
+    private static final NodeContext NODE = new NodeContext(
+            null, null, null, null, null, null, null, null, null, null, null, TestMemory.ofDefaultNode());
 
     @Test
     void shouldKeepAFormerHomeWhenItsFiltersChange() throws IOException {
