@@ -5,6 +5,7 @@ import static io.holdfast.consensus.queue.TestQueues.offsets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.util.Durations;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.RunPhase;
@@ -44,6 +45,18 @@ class DeliveryOrderTest {
         queues.held = HeldKeys.NONE;
         queues.order = QueueOrder.QUEUE_ORDER_EXCLUSIVE;
         assertThat(offsets(queues.acquire(1))).containsExactly(1L);
+    }
+
+    @Test
+    void shouldExplainARetryThatHasNoReason() {
+        partition.append("k");
+        LeasedRecord leased = queues.acquire(1).join().get(0);
+        var retry =
+                TestQueues.settlement(Outcome.OUTCOME_RETRY, leased).toBuilder().setDelay(Durations.fromHours(1));
+
+        coordinator.settle(GROUP, List.of(retry.build()), null).join();
+
+        assertThat(coordinator.views().explain(GROUP, 0).getExplanationList()).contains("It failed 1 times.");
     }
 
     /** The partition was split at offset 4, and all keys moved. */

@@ -122,7 +122,7 @@ final class TestQueues implements QueuePolicies {
         return coordinator.settleLater(GROUP, List.of(settlement(outcome, record)));
     }
 
-    private static LeaseSettlement settlement(Outcome outcome, LeasedRecord record) {
+    static LeaseSettlement settlement(Outcome outcome, LeasedRecord record) {
         return LeaseSettlement.newBuilder()
                 .setOffset(record.offset())
                 .setLeaseId(record.leaseId())
