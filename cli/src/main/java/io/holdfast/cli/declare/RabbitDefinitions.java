@@ -323,8 +323,9 @@ final class RabbitDefinitions {
             leftOut.add("the permissions of " + new Name(namespace(entry), entry.text("user")) + " (configure '"
                     + entry.text("configure", "") + "', write '" + entry.text("write", "") + "', read '"
                     + entry.text("read", "") + "'): Holdfast has names and prefixes instead of regular expressions."
-                    + " On a secured cluster: holdfast permission grant USER ACTION --exchange NAME --queue NAME, with"
-                    + " create and delete for configure, publish for write, and consume for read");
+                    + " On a secured cluster: holdfast permission grant USER ACTION --exchange NAME --queue NAME"
+                    + (namespace(entry).equals("/") ? "" : " --namespace " + ShellWords.quote(namespace(entry)))
+                    + ", with create and delete for configure, publish for write, and consume for read");
         }
         for (ConfigMapping entry : entries("topic_permissions")) {
             leftOut.add("the topic permissions of " + new Name(namespace(entry), entry.text("user")) + " for exchange "

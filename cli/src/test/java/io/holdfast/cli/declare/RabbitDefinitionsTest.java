@@ -75,7 +75,7 @@ class RabbitDefinitionsTest {
                 {'rabbit_version': '3.13.7',
                  'users': [{'name': 'app user', 'password_hash': 'SECRET'}],
                  'vhosts': [{'name': '/', 'metadata': {'default_queue_type': 'undefined'}}],
-                 'permissions': [{'user': 'app user', 'vhost': '/', 'configure': '^a.*', 'write': '.*', 'read': ''}],
+                 'permissions': [{'user': 'app user', 'vhost': 'my shop', 'configure': '^a.*', 'write': '.*', 'read': ''}],
                  'topic_permissions': [{'user': 'app user', 'vhost': '/', 'exchange': 'amq.topic'}],
                  'parameters': [{'vhost': '/', 'component': 'shovel', 'name': 's', 'value': {'src-uri': 'amqp://u:SECRET@h'}}],
                  'global_parameters': [{'name': 'cluster_name', 'value': 'c'}, {'name': 'mqtt_default_vhosts', 'value': {}}],
@@ -114,6 +114,7 @@ class RabbitDefinitionsTest {
                         "shovel s: keep it",
                         "holdfast user create 'app user' --password-prompt",
                         "configure '^a.*'",
+                        "--queue NAME --namespace 'my shop', with",
                         "topic permissions of app user",
                         "global parameter mqtt_default_vhosts",
                         "the section later")
