@@ -8,9 +8,8 @@ import io.holdfast.cli.TimeSpans;
 import io.holdfast.client.ApiKey;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.User;
-import java.io.Console;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,33 +34,19 @@ public final class UserCommand extends CommandGroup {
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "USER", description = "Name: 1 to 100 characters of a-z A-Z 0-9 . _ - @")
                     String name,
-            @Option(names = "--password-prompt", description = "Ask for a password.") boolean prompt,
+            @Mixin PasswordOptions newPassword,
             @Option(
                             names = "--role",
                             description = "A role of the user; may be repeated. Users with the role 'administrator'"
                                     + " can do everything.")
                     @Nullable
-                    List<String> roles) {
-        String password = prompt ? ask(name) : null;
+                    List<String> roles)
+            throws IOException {
+        String password = newPassword.read(name, spec.commandLine());
         try (HoldfastClient client = connect.connect()) {
             print(client.security().createUser(name, password, roles == null ? List.of() : roles));
         }
         return 0;
-    }
-
-    /** Twice. Not an option: the arguments of a process are visible to others. From Java 22 on, it may also be piped in. */
-    @SuppressWarnings("SystemConsoleNull")
-    private String ask(String user) {
-        Console console = System.console();
-        if (console == null) {
-            throw new ParameterException(spec.commandLine(), "--password-prompt needs a terminal");
-        }
-        char[] password = console.readPassword("password of %s: ", user);
-        char[] again = console.readPassword("again: ");
-        if (password == null || !Arrays.equals(password, again)) {
-            throw new ParameterException(spec.commandLine(), "the two passwords are different");
-        }
-        return new String(password);
     }
 
     private static void print(User user) {
@@ -75,21 +60,22 @@ public final class UserCommand extends CommandGroup {
     int update(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "USER") String name,
-            @Option(names = "--password-prompt", description = "Ask for a new password.") boolean prompt,
+            @Mixin PasswordOptions newPassword,
             @Option(names = "--no-password", description = "Remove the password.") boolean without,
             @Option(names = "--add-role", description = "Role to add; may be repeated.") @Nullable List<String> added,
             @Option(names = "--remove-role", description = "Role to remove; may be repeated.") @Nullable
                     List<String> removed,
-            @Mixin LimitOptions limits) {
-        if (prompt && without) {
-            throw new ParameterException(spec.commandLine(), "choose --password-prompt or --no-password");
+            @Mixin LimitOptions limits)
+            throws IOException {
+        if (newPassword.isSet() && without) {
+            throw new ParameterException(spec.commandLine(), "choose a new password or --no-password");
         }
-        String password = prompt ? ask(name) : null;
+        String password = newPassword.read(name, spec.commandLine());
         try (HoldfastClient client = connect.connect()) {
             print(client.security().updateUser(name, user -> {
                 Objects.requireNonNullElse(added, List.<String>of()).forEach(user::addRole);
                 Objects.requireNonNullElse(removed, List.<String>of()).forEach(user::removeRole);
-                if (prompt || without) {
+                if (newPassword.isSet() || without) {
                     user.password(password);
                 }
                 limits.addTo(user);
