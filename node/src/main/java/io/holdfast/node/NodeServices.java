@@ -102,12 +102,10 @@ final class NodeServices {
         base.figures.register(backlogs);
         steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));
-
-        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups::journals));
+        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
         steps.started(
                 "compaction",
                 new Compactor(state, node.metadata(), config, base.memory.share(MemoryUse.COMPACTION), base.registry));
-
         steps.started(
                 "index of subjects",
                 new SubjectIndexer(

@@ -14,7 +14,6 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.storage.journal.Journal;
-import io.holdfast.storage.journal.JournalHealth;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -32,12 +31,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Runs some replicas of this node in one {@link GroupLoop loop}, with one {@link Journal journal}. It owns their threads. Any thread.
  */
-final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
+final class SharedHost implements GroupHost, Closeable {
     /** More than processors, because a replica that waits for the disk holds up its thread. */
     private static final int APPLY_THREADS = 2 + 2 * Runtime.getRuntime().availableProcessors();
 
@@ -130,14 +128,8 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
         return loop;
     }
 
-    @Override
-    public Journal journal() {
+    Journal journal() {
         return journal;
-    }
-
-    @Override
-    public <T> T ask(Function<Journal, T> question) throws IOException {
-        return loop.call(() -> question.apply(journal));
     }
 
     NodeLinks links() {

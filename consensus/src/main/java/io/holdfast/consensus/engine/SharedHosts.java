@@ -87,7 +87,7 @@ public final class SharedHosts implements GroupHost, Closeable {
     }
 
     public JournalHealth journalHealth() {
-        return new JournalHealth(hosts);
+        return new HostedJournals(hosts);
     }
 
     /** From now on, large entries are written once. Call it only at feature level 2: earlier versions cannot read such a journal. */

@@ -6,8 +6,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.ratis.files.KnownMembers;
 import io.holdfast.consensus.ratis.files.KnownVote;
-import io.holdfast.consensus.ratis.journal.JournalRaftLog;
-import io.holdfast.consensus.ratis.journal.LogStore;
+import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.FlushedMark;
 import io.holdfast.storage.log.PayloadGoneException;
@@ -56,7 +55,6 @@ public final class RatisMachine extends BaseStateMachine {
 
     private final GroupMachine machine;
     private final UnappliedEntries unapplied;
-    private final LogStore store;
     /** The leader's request to copy a checkpoint. Set until the copy has failed or a leader has asked for its result. */
     private volatile @Nullable TermIndex toldToInstall;
 
@@ -66,13 +64,10 @@ public final class RatisMachine extends BaseStateMachine {
 
     /** Null while Ratis caches the applied entries. */
     private volatile @Nullable RaftLogBase uncachedLog;
-    /** Null if the log is in Ratis' files. */
-    private volatile @Nullable JournalRaftLog journalLog;
 
-    public RatisMachine(GroupMachine machine, UnappliedEntries unapplied, LogStore store) {
+    public RatisMachine(GroupMachine machine, UnappliedEntries unapplied) {
         this.machine = machine;
         this.unapplied = unapplied;
-        this.store = store;
     }
 
     public static RatisMachine of(RaftServer.Division division) {
@@ -123,19 +118,24 @@ public final class RatisMachine extends BaseStateMachine {
         getLifeCycle()
                 .startAndTransition(
                         () -> {
-                            machine.open(new RatisLog(store, server, getGroupId()));
-                            prepareLog(server, storage, folder);
+                            machine.open(new RatisLog(folder, server, getGroupId()));
+                            prepareLog(storage, folder);
                         },
                         IOException.class);
     }
 
     /** Checks the stored members, and prepares the Raft log. Ratis opens the log only after this machine. */
-    private void prepareLog(RaftServer server, RaftStorage storage, Path folder) throws IOException {
+    private void prepareLog(RaftStorage storage, Path folder) throws IOException {
         EntryId checkpoint = machine.checkpointed();
         long checkpointIndex = checkpoint == null ? -1 : checkpoint.index();
         KnownMembers.check(storage, checkpointIndex);
         KnownMembers.copy(storage);
-        journalLog = store.open(server.getDivision(getGroupId()), machine);
+        if (RaftLogFiles.prepare(folder, checkpointIndex)) {
+            LOG.warn(
+                    "{}: the Raft log ended before the checkpoint at {}, and starts again after it",
+                    machine.groupId(),
+                    checkpoint);
+        }
         flushed = new FlushedMark(folder);
     }
 
@@ -244,10 +244,6 @@ public final class RatisMachine extends BaseStateMachine {
             throw new IllegalStateException("a committed transaction has no entry");
         }
         unapplied.removeUpTo(entry.getIndex());
-        JournalRaftLog inJournal = journalLog;
-        if (inJournal != null) {
-            inJournal.applied(entry.getIndex());
-        }
         RaftLogBase log = uncachedLog;
         if (log != null) {
             FileEntries.forget(log, TermIndex.valueOf(entry));

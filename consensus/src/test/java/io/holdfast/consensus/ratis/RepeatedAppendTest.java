@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * not on disk must not count the second time either.
  */
 class RepeatedAppendTest {
+    private static final GroupId GROUP = GroupId.METADATA;
     private static final RaftSettings SETTINGS =
             new RaftSettings(Duration.ofMinutes(1), Duration.ofMinutes(2), 1 << 20, 1_000_000, 4 << 20, 1_000_000);
     private static final ClientId CLIENT = ClientId.randomId();
@@ -71,10 +72,6 @@ class RepeatedAppendTest {
     private ReplicatedGroup replica;
     private RaftServer server;
 
-    GroupId group() {
-        return GroupId.METADATA;
-    }
-
     @BeforeEach
     void start() throws IOException {
         for (int node = 1; node <= 3; node++) {
@@ -83,7 +80,7 @@ class RepeatedAppendTest {
         String address = peers.get(2).address();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         host = new RatisHost(peers.get(2), "127.0.0.1", port, folder, SETTINGS);
-        replica = host.closed(group(), ClosedState.neverOpened(peers));
+        replica = host.closed(GROUP, ClosedState.neverOpened(peers));
         GroupMachine machine = new Forgetful(null) {
             @Override
             protected @Nullable EntryId load(EntryLog log) {
@@ -168,10 +165,7 @@ class RepeatedAppendTest {
         RaftTrio.await(() -> replica.logEnd().equals(new EntryId(2, 2)));
 
         flushed.complete(null);
-        assertUnanswered(next);
-        if (!group().isPartition()) {
-            assertUnanswered(replacing); // Ratis' files flush them together
-        }
+        assertUnanswered(replacing, next); // they are flushed together
 
         flushedLater.complete(null);
         for (CompletableFuture<AppendEntriesReplyProto> one : List.of(replacing, next)) {
@@ -203,7 +197,7 @@ class RepeatedAppendTest {
                         .setRequestorId(RatisIds.of(peers.get(2)).toByteString())
                         .setReplyId(RatisIds.of(peers.get(1)).toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(RatisIds.of(group()).toByteString())))
+                                .setId(RatisIds.of(GROUP).toByteString())))
                 .build();
         server.getServerRpc().requestVote(request);
     }
@@ -227,7 +221,7 @@ class RepeatedAppendTest {
                         .setRequestorId(RatisIds.of(peers.get(0)).toByteString())
                         .setReplyId(RatisIds.of(peers.get(2)).toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(RatisIds.of(group()).toByteString())))
+                                .setId(RatisIds.of(GROUP).toByteString())))
                 .setLeaderTerm(term);
         if (firstIndex > 0) {
             request.setPreviousLog(

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -35,7 +36,7 @@ public final class Scrubber implements Closeable {
     private final ClusterState state;
     private final NodeIdentity identity;
     private final StateTables tables;
-    private final Supplier<JournalHealth> journal;
+    private final Supplier<Optional<JournalHealth>> journal;
     private final Duration interval;
     private final long bytesPerSecond;
     private final Object lock = new Object();
@@ -61,6 +62,7 @@ public final class Scrubber implements Closeable {
             List<JournalScrub.Damage> journal) {}
 
     /**
+     * @param journal empty while the shared engine does not run
      * @param interval time between the end of a round and the next one; zero to run only on request
      * @param bytesPerSecond speed of a regular round
      */
@@ -68,7 +70,7 @@ public final class Scrubber implements Closeable {
             ClusterState state,
             NodeIdentity identity,
             StateTables tables,
-            Supplier<JournalHealth> journal,
+            Supplier<Optional<JournalHealth>> journal,
             Duration interval,
             long bytesPerSecond)
             throws IOException {
@@ -162,9 +164,12 @@ public final class Scrubber implements Closeable {
         synchronized (lock) {
             status = new Status(true, 0, otherBytes, status.finishedMs, Map.of(), List.of());
         }
-
+        Optional<JournalHealth> running = journal.get();
+        if (running.isEmpty()) {
+            return 0;
+        }
         try {
-            JournalScrub scrub = new JournalScrub(journal.get());
+            JournalScrub scrub = new JournalScrub(running.get());
             long total = otherBytes + scrub.bytes();
             List<JournalScrub.Damage> found = scrub.run(PIECE_BYTES, bytes -> {
                 progress(status().bytesChecked + bytes, total, Map.of());

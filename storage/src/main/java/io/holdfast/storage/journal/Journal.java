@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The files are the only place where entries are until a checkpoint of their group has them. After that, followers that lag are served
  * from them, until {@link OldFiles} drops them. Each file begins with the votes of all groups, so no file needs an earlier one.
  *
- * <p>One thread at a time, but another may read flushed entries during a {@link #flush}.
- * A thread must not be interrupted, because that would close the files. After an I/O error, the journal accepts nothing
+ * <p>One thread at a time. It must not be interrupted, because that would close the files. After an I/O error, the journal accepts nothing
  * any more, and the process must be replaced.
  */
 public final class Journal implements Closeable {

@@ -16,6 +16,7 @@ import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RaftBytes;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
+import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.consensus.ratis.transport.TransportType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -74,8 +75,8 @@ final class RatisGroup implements ReplicatedGroup {
     /** The last entry on disk. The replica may have acknowledged entries that it had not applied when it was closed. */
     private EntryId endOnDisk() throws IOException {
         EntryId[] end = {logEnd()};
-        host.store(group)
-                .forEachAfter(appliedIndex(), entry -> end[0] = new EntryId(entry.getTerm(), entry.getIndex()));
+        RaftLogFiles.forEachAfter(
+                host.folder(group), appliedIndex(), entry -> end[0] = new EntryId(entry.getTerm(), entry.getIndex()));
         return end[0];
     }
 
@@ -241,7 +242,7 @@ final class RatisGroup implements ReplicatedGroup {
 
     @Override
     public EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException {
-        EntryId last = new ClosedRatisLog(host.store(group)::forEachAfter).forEachAfter(applied.index(), visitor);
+        EntryId last = new ClosedRatisLog(host.folder(group)).forEachAfter(applied.index(), visitor);
         return last.equals(EntryId.NONE) ? applied : last;
     }
 

@@ -20,16 +20,10 @@ import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.holdfast.consensus.ratis.UnappliedEntries;
 import io.holdfast.consensus.ratis.files.RaftFolder;
-import io.holdfast.consensus.ratis.files.RaftLogFiles;
-import io.holdfast.consensus.ratis.journal.JournalRaftLog;
-import io.holdfast.consensus.ratis.journal.LogStore;
-import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.consensus.ratis.transport.RaftTransport;
 import io.holdfast.consensus.ratis.transport.TransportSettings;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.ratis.transport.TransportType;
-import io.holdfast.storage.journal.JournalHealth;
-import io.holdfast.storage.journal.JournalSettings;
 import io.holdfast.storage.log.DurableDirectory;
 import io.netty.channel.Channel;
 import java.io.Closeable;
@@ -37,7 +31,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,10 +75,6 @@ public final class RatisHost implements GroupHost, Closeable {
     private final MemoryShare entryMemory;
     private final AtomicLong committedEntryBytes = new AtomicLong();
     private final LogLengths lengths;
-    private final RatisJournal journal;
-    /** The open groups whose logs are in Ratis' files. Each has a write buffer. */
-    private final Set<GroupId> withFiles = ConcurrentHashMap.newKeySet();
-
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final Map<GroupId, StateMachine> machines = new ConcurrentHashMap<>();
@@ -99,18 +88,7 @@ public final class RatisHost implements GroupHost, Closeable {
 
     /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. It has its own budget. */
     public RatisHost(Peer self, String bindHost, int bindPort, Path storage, RaftSettings settings) throws IOException {
-        this(
-                self,
-                "",
-                bindHost,
-                bindPort,
-                storage,
-                settings,
-                true,
-                null,
-                MemoryBudget.ofThisHeap(),
-                new RatisJournal.Setup(
-                        JournalSettings.ofSize(64 << 20, Duration.ofDays(1)), () -> true, reportedByTheReplicas -> {}));
+        this(self, "", bindHost, bindPort, storage, settings, true, null, MemoryBudget.ofThisHeap());
     }
 
     /**
@@ -129,8 +107,7 @@ public final class RatisHost implements GroupHost, Closeable {
             RaftSettings settings,
             boolean isForMany,
             @Nullable TransportTls tls,
-            MemoryBudget memory,
-            RatisJournal.Setup journal)
+            MemoryBudget memory)
             throws IOException {
         this.self = self;
         this.storage = storage;
@@ -141,7 +118,6 @@ public final class RatisHost implements GroupHost, Closeable {
         this.lengths = new LogLengths(
                 memory.share(MemoryUse.RAFT_INDEX), settings.logSegmentBytes(), settings.logEntriesKept());
         DurableDirectory.create(storage);
-        this.journal = new RatisJournal(storage, journal, memory.share(MemoryUse.RAFT_INDEX));
         Path nothing = storage.resolve("none");
         DurableDirectory.create(nothing);
         RaftProperties properties = RaftProps.of(settings, nothing);
@@ -208,7 +184,7 @@ public final class RatisHost implements GroupHost, Closeable {
 
     /** Counts the memory of the open logs, and shortens them if they take too much. Call it several times per second. May block. */
     public void checkMemory() {
-        writeBuffers.set(withFiles.size() * writeBufferBytes);
+        writeBuffers.set(machines.size() * writeBufferBytes);
         lengths.check();
     }
 
@@ -217,16 +193,8 @@ public final class RatisHost implements GroupHost, Closeable {
         return Files.isDirectory(folder(group));
     }
 
-    public JournalHealth journalHealth() {
-        return journal.health();
-    }
-
-    LogStore store(GroupId group) {
-        return journal.storeOf(group);
-    }
-
     /** The folder of a group's Raft log and votes. */
-    private Path folder(GroupId group) {
+    Path folder(GroupId group) {
         return folder(storage, group);
     }
 
@@ -234,10 +202,9 @@ public final class RatisHost implements GroupHost, Closeable {
         return storage.resolve(group.uuid().toString());
     }
 
-    /** The Raft log of the metadata in the folder of a host that does not run. It is never in the journal. */
-    public static ClosedLog metadataLog(Path storage) {
-        return new ClosedRatisLog(
-                (index, to) -> RaftLogFiles.forEachAfter(folder(storage, GroupId.METADATA), index, to));
+    /** The Raft log of a group in the folder of a host that does not run. */
+    public static ClosedLog closedLog(Path storage, GroupId group) {
+        return new ClosedRatisLog(folder(storage, group));
     }
 
     @Override
@@ -266,13 +233,9 @@ public final class RatisHost implements GroupHost, Closeable {
     RaftServer.Division open(GroupId group, List<Peer> peers, GroupMachine machine) throws IOException {
         List<RaftPeer> raftPeers = new ArrayList<>();
         peers.forEach(peer -> raftPeers.add(RatisIds.withAddress(peer)));
-        RatisMachine running =
-                new RatisMachine(machine, new UnappliedEntries(entryMemory, committedEntryBytes), store(group));
+        RatisMachine running = new RatisMachine(machine, new UnappliedEntries(entryMemory, committedEntryBytes));
         machines.put(group, running);
         boolean format = !exists(group);
-        if (format) {
-            store(group).delete(); // in case the folder was lost
-        }
         RaftServer server = serverOf(RatisIds.of(group));
         opening.readLock().lock();
         try {
@@ -289,16 +252,9 @@ public final class RatisHost implements GroupHost, Closeable {
             opening.readLock().unlock();
         }
         RaftServer.Division division = server.getDivision(RatisIds.of(group));
-
         DivisionInternals.answerDirectly(division);
         DivisionInternals.stopPolling(division);
-
-        boolean hasFiles = !(division.getRaftLog() instanceof JournalRaftLog);
-        if (hasFiles) {
-            withFiles.add(group);
-        }
-        if (hasFiles && group.isPartition()) {
-
+        if (group.isPartition()) {
             RaftLogBase log = (RaftLogBase) division.getRaftLog();
             running.stopCaching(log);
             LogEviction.end(server, RatisIds.of(group)); // nothing is left to evict
@@ -321,13 +277,10 @@ public final class RatisHost implements GroupHost, Closeable {
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(
                 clientId, RatisIds.of(self), callIds.incrementAndGet(), RatisIds.of(group), false, false)));
         machines.remove(group);
-        withFiles.remove(group);
-        store(group).closed();
     }
 
     /** Deletes the Raft log and votes of a closed replica. */
     void delete(GroupId group) throws IOException {
-        store(group).delete();
         if (exists(group)) {
             DurableDirectory.deleteTree(folder(group));
             DurableDirectory.force(storage);
@@ -361,6 +314,5 @@ public final class RatisHost implements GroupHost, Closeable {
             opening.writeLock().unlock();
         }
         transport.stop();
-        journal.close();
     }
 }
