@@ -61,8 +61,10 @@ class PollTimeoutTest {
             String first = pollUntilJoined(consumer);
 
             LeaveConsumerGroupRequest left = await(node.left);
+            while (!left.getMemberId().equals(first)) { // an earlier id, if the timeout passed before it could join
+                left = await(node.left);
+            }
 
-            assertThat(left.getMemberId()).isEqualTo(first);
             assertThat(left.getKeepPlace()).as("others get its partitions").isFalse();
             assertThat(joined).isEmpty();
             assertThat(pollUntilJoined(consumer)).isNotEqualTo(first);
