@@ -59,6 +59,9 @@ public final class GrpcErrors {
         Map<String, String> details = new HashMap<>();
         String message = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         com.google.rpc.Status rich = failure instanceof StatusRuntimeException e ? StatusProto.fromThrowable(e) : null;
+        if (reason == ErrorReason.DEADLINE_EXPIRED && (rich == null || rich.getDetailsCount() == 0)) {
+            message = "allow more time, or check the nodes and their load: no answer came before the deadline";
+        }
         if (rich != null) {
             for (Any detail : rich.getDetailsList()) {
                 try {

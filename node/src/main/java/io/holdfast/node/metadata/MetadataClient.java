@@ -78,8 +78,7 @@ public final class MetadataClient {
         CompletableFuture<MetadataReply> result = new CompletableFuture<>();
         attempt(
                 () -> replica.group().isLeader() ? replica.submit(stamped) : forward(stamped, deadline),
-                System.nanoTime(),
-                deadline,
+                RetryWindow.until(deadline),
                 result);
         return result;
     }
@@ -92,8 +91,7 @@ public final class MetadataClient {
         CompletableFuture<MetadataImage> result = new CompletableFuture<>();
         attempt(
                 () -> replica.isLed() ? replica.current() : follower.current(),
-                System.nanoTime(),
-                System.nanoTime() + timeout.toNanos(),
+                RetryWindow.until(System.nanoTime() + timeout.toNanos()),
                 result);
         return result;
     }
@@ -184,8 +182,7 @@ public final class MetadataClient {
                 .hello(request));
     }
 
-    private <T> void attempt(
-            Supplier<CompletableFuture<T>> action, long began, long deadline, CompletableFuture<T> result) {
+    private <T> void attempt(Supplier<CompletableFuture<T>> action, RetryWindow window, CompletableFuture<T> result) {
         action.get().whenComplete((answer, failure) -> {
             if (answer != null) {
                 result.complete(answer);
@@ -195,10 +192,10 @@ public final class MetadataClient {
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             boolean again = cause instanceof Refusal refusal
                     && refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
-                    && System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MS) < deadline
-                    && !MissingMajority.endsRetries(state, GroupId.METADATA, began, deadline);
+                    && window.isOpenAfter(TimeUnit.MILLISECONDS.toNanos(RETRY_MS))
+                    && !MissingMajority.endsRetries(state, GroupId.METADATA, window);
             if (again) {
-                timer.schedule(() -> attempt(action, began, deadline, result), RETRY_MS, TimeUnit.MILLISECONDS);
+                timer.schedule(() -> attempt(action, window, result), RETRY_MS, TimeUnit.MILLISECONDS);
             } else {
                 result.completeExceptionally(
                         cause == null

@@ -74,8 +74,8 @@ public final class MissingMajority {
     }
 
     /** Whether to stop the retries of a request early, so that the explanation reaches the caller before its deadline. */
-    public static boolean endsRetries(ClusterState state, GroupId group, long beganNanos, long deadlineNanos) {
-        return deadlineNanos - System.nanoTime() < (deadlineNanos - beganNanos) * SHARE_FOR_THE_ANSWER
+    public static boolean endsRetries(ClusterState state, GroupId group, RetryWindow window) {
+        return window.hasLessThan(SHARE_FOR_THE_ANSWER, System.nanoTime())
                 && isMissing(state.health().of(group));
     }
 

@@ -25,6 +25,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MissingMajority;
+import io.holdfast.node.metadata.RetryWindow;
 import io.holdfast.node.peer.BundledCalls;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
@@ -228,7 +229,7 @@ public final class Forwarder {
             List<T> items,
             Function<List<T>, CompletableFuture<List<R>>> send,
             Function<R, ItemError> errorOf) {
-        return new ItemAttempts<>(send, errorOf, context.deadlineNanos(), timer).run(items);
+        return new ItemAttempts<>(send, errorOf, RetryWindow.until(context.deadlineNanos()), timer).run(items);
     }
 
     /** A channel to another node. Its requests have the principal and deadline of this request, and are not forwarded again. */
@@ -260,8 +261,7 @@ public final class Forwarder {
         /** Sends the request to an address. Null to run on this node, even if another one leads. */
         private final @Nullable Function<String, CompletableFuture<T>> remote;
 
-        private final long beganNanos = System.nanoTime();
-        private final long deadlineNanos;
+        private final RetryWindow window;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private int tries;
         /** The leader that the last refusal has named; 0 if it has named none. */
@@ -276,7 +276,7 @@ public final class Forwarder {
             this.group = group;
             this.local = local;
             this.remote = remote;
-            this.deadlineNanos = context.deadlineNanos();
+            this.window = RetryWindow.until(context.deadlineNanos());
         }
 
         CompletableFuture<T> start() {
@@ -337,9 +337,8 @@ public final class Forwarder {
 
         private boolean mayRetry(Throwable failure) {
             if (context.isForwarded()
-                    || System.nanoTime() + RETRY_NANOS - deadlineNanos > 0
-                    || (!context.acceptsAnyReplica()
-                            && MissingMajority.endsRetries(state, group, beganNanos, deadlineNanos))) {
+                    || !window.isOpenAfter(RETRY_NANOS)
+                    || (!context.acceptsAnyReplica() && MissingMajority.endsRetries(state, group, window))) {
                 return false;
             }
             Throwable cause = FutureFailures.of(failure);

@@ -2,6 +2,7 @@ package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.node.metadata.RetryWindow;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
@@ -20,22 +21,21 @@ final class ItemAttempts<T, R> {
 
     private final Function<List<T>, CompletableFuture<List<R>>> send;
     private final Function<R, ItemError> errorOf;
-    private final long deadline;
+    private final RetryWindow window;
     private final Timer timer;
 
     /**
      * @param send never fails; completes with one answer per item, in order
      * @param errorOf returns an answer's error, which has no reason if the item was stored
-     * @param deadline in {@link System#nanoTime}
      */
     ItemAttempts(
             Function<List<T>, CompletableFuture<List<R>>> send,
             Function<R, ItemError> errorOf,
-            long deadline,
+            RetryWindow window,
             Timer timer) {
         this.send = send;
         this.errorOf = errorOf;
-        this.deadline = deadline;
+        this.window = window;
         this.timer = timer;
     }
 
@@ -47,7 +47,7 @@ final class ItemAttempts<T, R> {
                     again.add(i);
                 }
             }
-            if (again.isEmpty() || System.nanoTime() + RETRY_NANOS - deadline > 0) {
+            if (again.isEmpty() || !window.isOpenAfter(RETRY_NANOS)) {
                 return CompletableFuture.completedFuture(answers);
             }
             return later(again.stream().map(items::get).toList()).thenApply(next -> {

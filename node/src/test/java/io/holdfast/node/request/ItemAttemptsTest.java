@@ -3,6 +3,7 @@ package io.holdfast.node.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.metadata.RetryWindow;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
@@ -29,7 +30,9 @@ class ItemAttemptsTest {
                             return CompletableFuture.completedFuture(answers.get(sent.size() - 1));
                         },
                         Function.identity(),
-                        System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds),
+                        new RetryWindow(
+                                System.nanoTime() - TimeUnit.SECONDS.toNanos(200),
+                                System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds)),
                         (task, delay) -> task.run())
                 .run(List.of(items))
                 .join();
@@ -51,6 +54,11 @@ class ItemAttemptsTest {
 
         assertThat(sent).containsExactly(List.of("a", "b", "c", "d", "e"), List.of("b", "d"), List.of("b"));
         assertThat(answers).containsExactly(STORED, UNKNOWN, UNKNOWN, STORED, LOST);
+    }
+
+    @Test
+    void shouldLeaveTimeForTheRefusalToReachTheCaller() {
+        assertThat(run(20, List.of(List.of(NOT_LEADER)), "a")).containsExactly(NOT_LEADER);
     }
 
     @Test
