@@ -61,6 +61,13 @@ public final class ResponseRecipient {
         return isSlow;
     }
 
+    /** As much as the client has read without a delay, up to the size of a small response. */
+    long earnedBytes() {
+        synchronized (budget) {
+            return Math.min(promptBytes, ResponseBudget.SMALL_BYTES);
+        }
+    }
+
     /** Another recipient of the same owner. */
     public ResponseRecipient sibling() {
         return new ResponseRecipient(budget, owner);

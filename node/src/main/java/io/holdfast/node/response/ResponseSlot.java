@@ -79,7 +79,10 @@ public final class ResponseSlot implements ReadAllowance {
 
     private CompletableFuture<Reservation> reserve(
             long bytesMin, long bytesMax, long waitNanos, CompletableFuture<?> cancelled) {
-        CompletableFuture<Reservation> granted = recipient.reserve(bytesMin * copies, bytesMax * copies);
+        // Otherwise a shortage would cost a call for each record. Streams earn nothing: they fill the socket unasked.
+        long earned = call == this ? Math.min(recipient.earnedBytes(), bytesMax * copies) : 0;
+        CompletableFuture<Reservation> granted =
+                recipient.reserve(Math.max(earned, bytesMin * copies), bytesMax * copies);
         if (granted.isDone()) {
             return granted;
         }

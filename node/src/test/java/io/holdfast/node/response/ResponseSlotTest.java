@@ -72,6 +72,31 @@ class ResponseSlotTest {
     }
 
     @Test
+    void shouldGiveACallAsMuchAsItsClientHasReadWhileMemoryIsShort() {
+        for (int bytes : new int[] {ResponseBudget.SMALL_BYTES, MIB / 2, MIB, 7 * MIB}) {
+            for (int held = 0; held <= 4 * MIB; held += bytes) {
+                budget.recipient(() -> "bob").count(bytes);
+            }
+        }
+        ResponseRecipient client = budget.recipient(() -> "ann");
+        ResponseSlot call = new ResponseSlot(client, 1);
+        assertThat(granted(call)).isEqualTo(ResponseBudget.GRANT_BYTES_MIN);
+
+        client.hasRead(MIB, 0);
+        assertThat(granted(call)).isEqualTo(ResponseBudget.SMALL_BYTES);
+        assertThat(granted(call.forNextResponse())).as("for a stream").isEqualTo(ResponseBudget.GRANT_BYTES_MIN);
+
+        client.readsSlowly(0);
+        assertThat(granted(call)).isEqualTo(ResponseBudget.GRANT_BYTES_MIN);
+    }
+
+    private static long granted(ReadAllowance allowance) {
+        return allowance
+                .read(MIB, 0, new CompletableFuture<>(), grant -> CompletableFuture.completedFuture(grant.bytes()))
+                .getNow(0L);
+    }
+
+    @Test
     void shouldFitOnlySmallListsWhileMemoryIsShort() {
         fillLargestClass();
 
