@@ -1,6 +1,5 @@
 package io.holdfast.consensus.ratis;
 
-import java.lang.reflect.Field;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -80,28 +79,10 @@ public final class DivisionInternals {
     }
 
     private static Object get(Object owner, String name) {
-        try {
-            return field(owner, name).get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw unsupported(e);
-        }
+        return Reflection.get(Reflection.field(owner.getClass(), name), owner);
     }
 
     private static void set(Object owner, String name, Object value) {
-        try {
-            field(owner, name).set(owner, value);
-        } catch (ReflectiveOperationException e) {
-            throw unsupported(e);
-        }
-    }
-
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
-    }
-
-    private static IllegalStateException unsupported(Exception cause) {
-        return new IllegalStateException("adapt DivisionInternals to this version of Ratis", cause);
+        Reflection.set(Reflection.field(owner.getClass(), name), owner, value);
     }
 }

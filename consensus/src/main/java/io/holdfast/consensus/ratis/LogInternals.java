@@ -1,5 +1,11 @@
 package io.holdfast.consensus.ratis;
 
+import static io.holdfast.consensus.ratis.Reflection.call;
+import static io.holdfast.consensus.ratis.Reflection.field;
+import static io.holdfast.consensus.ratis.Reflection.get;
+import static io.holdfast.consensus.ratis.Reflection.method;
+import static io.holdfast.consensus.ratis.Reflection.set;
+
 import java.io.File;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -69,49 +75,5 @@ final class LogInternals {
     static void setLimits(RaftLog log, long fileBytesMax, long entriesKept) {
         set(FILE_BYTES_MAX, log, fileBytesMax);
         set(ENTRIES_KEPT, log, entriesKept);
-    }
-
-    private static Field field(Class<?> type, String name) {
-        try {
-            Field field = type.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("adapt LogInternals to this version of Ratis", e);
-        }
-    }
-
-    private static Method method(Class<?> type, String name, Class<?>... parameters) {
-        try {
-            Method method = type.getDeclaredMethod(name, parameters);
-            method.setAccessible(true);
-            return method;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("adapt LogInternals to this version of Ratis", e);
-        }
-    }
-
-    private static Object call(Method method, Object target, Object... arguments) {
-        try {
-            return method.invoke(target, arguments);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static Object get(Field field, Object target) {
-        try {
-            return field.get(target);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static void set(Field field, Object target, Object value) {
-        try {
-            field.set(target, value);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.host;
 
+import io.holdfast.consensus.ratis.Reflection;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -12,30 +13,18 @@ import org.apache.ratis.util.AwaitToRun;
  * the end of this thread. If the thread waits for the same lock at that moment, the log never closes. So the thread must end before.
  */
 final class LogEviction {
-    private static final Field THREAD = thread();
+    private static final Field THREAD = Reflection.field(SegmentedRaftLog.class, "cacheEviction");
 
     private LogEviction() {}
-
-    private static Field thread() {
-        try {
-            Field thread = SegmentedRaftLog.class.getDeclaredField("cacheEviction");
-            thread.setAccessible(true);
-            return thread;
-        } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("look whether this version of Ratis still needs LogEviction", e);
-        }
-    }
 
     /** Ends the thread of a group. Has no effect if the group is not open. */
     static void end(RaftServer server, RaftGroupId group) {
         try {
             if (server.getDivision(group).getRaftLog() instanceof SegmentedRaftLog log) {
-                ((AwaitToRun) THREAD.get(log)).close();
+                ((AwaitToRun) Reflection.get(THREAD, log)).close();
             }
         } catch (IOException e) {
             // the group is not open
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
         }
     }
 }
