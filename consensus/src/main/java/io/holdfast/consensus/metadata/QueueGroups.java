@@ -9,27 +9,28 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.QueueGroupsSection;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
 /** The queue groups of all topics. Immutable. Ids increase and are never reused. */
 public final class QueueGroups implements MetadataSection {
-    public static final QueueGroups EMPTY = new QueueGroups(TreePMap.empty(), Map.of(), Map.of(), 1);
+    public static final QueueGroups EMPTY =
+            new QueueGroups(TreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), 1);
 
     /** By topic name, '/' and group name. Neither name contains a '/'. */
     private final TreePMap<String, GroupRow> byName;
 
-    private final Map<Long, GroupRow> byId;
-    private final Map<Long, List<GroupRow>> withBacklogRules;
+    private final PMap<Long, GroupRow> byId;
+    private final PMap<Long, List<GroupRow>> withBacklogRules;
     private final Supplier<ListMultimap<String, GroupRow>> byOwnName =
             Suppliers.memoize(() -> Multimaps.index(all(), GroupRow::getName));
     private final Supplier<Set<String>> deadLetterTopics = Suppliers.memoize(() ->
@@ -38,8 +39,8 @@ public final class QueueGroups implements MetadataSection {
 
     private QueueGroups(
             TreePMap<String, GroupRow> byName,
-            Map<Long, GroupRow> byId,
-            Map<Long, List<GroupRow>> withBacklogRules,
+            PMap<Long, GroupRow> byId,
+            PMap<Long, List<GroupRow>> withBacklogRules,
             long nextId) {
         this.byName = byName;
         this.byId = byId;
@@ -132,22 +133,22 @@ public final class QueueGroups implements MetadataSection {
     /** Reads only the rows of the topics that change, because there can be thousands of others. */
     private QueueGroups changed(Collection<GroupRow> removed, Collection<GroupRow> added, long newNextId) {
         TreePMap<String, GroupRow> names = byName;
-        Map<Long, GroupRow> ids = new HashMap<>(byId);
-        Map<Long, List<GroupRow>> swept = new HashMap<>(withBacklogRules);
+        PMap<Long, GroupRow> ids = byId;
+        PMap<Long, List<GroupRow>> swept = withBacklogRules;
         Set<String> topics = new HashSet<>();
         for (GroupRow row : removed) {
             names = names.minus(key(row.getTopic(), row.getName()));
-            ids.remove(row.getGroupId());
-            swept.remove(row.getTopicId());
+            ids = ids.minus(row.getGroupId());
+            swept = swept.minus(row.getTopicId());
             topics.add(row.getTopic());
         }
         for (GroupRow row : added) {
             names = names.plus(key(row.getTopic(), row.getName()), row);
-            ids.put(row.getGroupId(), row);
+            ids = ids.plus(row.getGroupId(), row);
             topics.add(row.getTopic());
         }
         for (String topic : topics) {
-            swept.putAll(of(names, topic).stream()
+            swept = swept.plusAll(of(names, topic).stream()
                     .filter(group -> BacklogPolicy.of(group.getConfig()).isSwept())
                     .collect(Collectors.groupingBy(GroupRow::getTopicId, Collectors.toUnmodifiableList())));
         }
