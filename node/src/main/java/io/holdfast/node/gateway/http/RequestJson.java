@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -92,9 +93,9 @@ final class RequestJson {
 
     /** @throws Refusal if the body is not a JSON object. An empty body is one without fields */
     static ObjectNode parse(byte[] body) {
-        try {
-            JsonNode parsed = JSON.readTree(body);
-            if (parsed.isMissingNode()) {
+        try (JsonParser parser = new LiteralNumbers(JSON.createParser(body))) {
+            JsonNode parsed = JSON.readTree(parser);
+            if (parsed == null) {
                 return JSON.createObjectNode();
             }
             if (parsed instanceof ObjectNode object) {

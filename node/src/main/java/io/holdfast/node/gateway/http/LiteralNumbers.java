@@ -1,0 +1,64 @@
+package io.holdfast.node.gateway.http;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+
+/** A parser whose numbers are written again as they were sent. Java's own would turn 0.00000001 into 1E-8, and lose the sign of zero. */
+final class LiteralNumbers extends JsonParserDelegate {
+    private static final String NEGATIVE_ZERO = "-0";
+
+    LiteralNumbers(JsonParser parser) {
+        super(parser);
+    }
+
+    @Override
+    public BigDecimal getDecimalValue() throws IOException {
+        return new LiteralDecimal(super.getDecimalValue(), getText());
+    }
+
+    @Override
+    public NumberType getNumberType() throws IOException {
+        return isNegativeZero() ? NumberType.BIG_INTEGER : super.getNumberType();
+    }
+
+    @Override
+    public BigInteger getBigIntegerValue() throws IOException {
+        return isNegativeZero() ? new NegativeZero() : super.getBigIntegerValue();
+    }
+
+    private boolean isNegativeZero() throws IOException {
+        return hasToken(JsonToken.VALUE_NUMBER_INT) && getText().equals(NEGATIVE_ZERO);
+    }
+
+    private static final class LiteralDecimal extends BigDecimal {
+        private static final long serialVersionUID = 1;
+        private final String literal;
+
+        LiteralDecimal(BigDecimal value, String literal) {
+            super(value.unscaledValue(), value.scale());
+            this.literal = literal;
+        }
+
+        @Override
+        public String toString() {
+            return literal;
+        }
+    }
+
+    private static final class NegativeZero extends BigInteger {
+        private static final long serialVersionUID = 1;
+
+        NegativeZero() {
+            super("0");
+        }
+
+        @Override
+        public String toString() {
+            return NEGATIVE_ZERO;
+        }
+    }
+}
