@@ -106,7 +106,7 @@ final class InputOptions {
         return switch (input) {
             case raw -> new RawInput(in, source, new LineForm(key, separator, idSeparator, delete), to, warnings);
             case json -> new JsonInput(in, source, to, ZoneId.systemDefault(), warnings);
-            case csv -> new CsvInput(in, source, csv, key, to);
+            case csv -> new CsvInput(in, source, csv, key, to, warnings);
         };
     }
 }

@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +23,18 @@ public final class CsvInput implements RecordInput {
     private static final CharMatcher AROUND_NAMES = CharMatcher.whitespace().or(CharMatcher.is('\uFEFF'));
     private static final CharMatcher SEPARATORS = CharMatcher.anyOf(CsvRows.USUAL_SEPARATORS);
 
+    private static final int PREVIEW_ROWS = 20;
+
     private final CsvRows rows;
+    private final Consumer<String> warn;
     private final InputDestination to;
     private final @Nullable String key;
     private final boolean hasHeader;
     private final List<String> names;
     /** Negative without one. */
     private final int keyColumn;
+
+    private boolean hasWarned;
 
     /**
      * Reads the header.
@@ -37,21 +43,31 @@ public final class CsvInput implements RecordInput {
      * @param key of every record, if there is no key column
      * @throws IOException if the header is not valid
      */
-    public CsvInput(InputStream in, String name, CsvOptions options, @Nullable String key, InputDestination to)
+    public CsvInput(
+            InputStream in,
+            String name,
+            CsvOptions options,
+            @Nullable String key,
+            InputDestination to,
+            Consumer<String> warn)
             throws IOException {
         rows = new CsvRows(TextEncoding.asUtf8(in, name), options.separator, to);
         this.to = to;
+        this.warn = warn;
         this.key = key;
         hasHeader = options.columns == null;
         names = options.columns == null ? header(rows, name) : trimmed(options.columns);
         checkUnique(names);
+        if (hasHeader) {
+            checkHasNoTitle();
+        }
         keyColumn = options.keyColumn == null || names.isEmpty() ? -1 : column(names, options.keyColumn);
     }
 
     /** Empty if the input has no rows. */
     private static List<String> header(CsvRows rows, String name) throws IOException {
         for (Row row = rows.next(); row != null; row = rows.next()) {
-            if (!isBlank(row)) {
+            if (!isBlank(row.cells())) {
                 try {
                     return trimmed(decoded(row));
                 } catch (IllegalArgumentException e) {
@@ -60,6 +76,37 @@ public final class CsvInput implements RecordInput {
             }
         }
         return List.of();
+    }
+
+    /** A title is narrower than the table below it. Without this check, its further lines would become records. */
+    private void checkHasNoTitle() throws IOException {
+        List<List<String>> first = rows.preview().stream()
+                .filter(cells -> !isBlank(cells))
+                .limit(PREVIEW_ROWS)
+                .toList();
+        List<List<String>> table = first.stream()
+                .skip(1)
+                .dropWhile(cells -> !isWiderThanHeader(cells))
+                .toList();
+        long wider = table.stream().filter(this::isWiderThanHeader).count();
+        if (wider >= 2 && wider >= table.size() - 1) {
+            throw new IOException(
+                    "remove any title above the header, or name all columns in the first row: later rows have more columns. Nothing was sent");
+        }
+    }
+
+    private boolean isWiderThanHeader(List<String> cells) {
+        return hasUnknownSeparator(cells)
+                || IntStream.range(0, cells.size())
+                        .anyMatch(i -> !hasName(i) && !cells.get(i).isEmpty());
+    }
+
+    private boolean hasName(int column) {
+        return column < names.size() && !names.get(column).isEmpty();
+    }
+
+    private boolean hasUnknownSeparator(List<String> cells) {
+        return !rows.knowsSeparator() && SEPARATORS.and(CharMatcher.isNot(',')).matchesAnyOf(cells.get(0));
     }
 
     private static List<String> trimmed(List<String> names) {
@@ -98,11 +145,11 @@ public final class CsvInput implements RecordInput {
             return null;
         }
         long bytes = row.cells().stream().mapToLong(String::length).sum();
-        return Entry.of(row.line(), bytes, () -> isBlank(row) ? List.of() : List.of(record(decoded(row))));
+        return Entry.of(row.line(), bytes, () -> isBlank(row.cells()) ? List.of() : List.of(record(decoded(row))));
     }
 
-    private static boolean isBlank(Row row) {
-        return row.cells().stream().allMatch(String::isBlank);
+    private static boolean isBlank(List<String> cells) {
+        return cells.stream().allMatch(String::isBlank);
     }
 
     private static List<String> decoded(Row row) {
@@ -117,9 +164,14 @@ public final class CsvInput implements RecordInput {
 
     private ProducerRecord record(List<String> cells) {
         checkShape(cells);
+        if (!hasWarned && cells.stream().anyMatch(cell -> cell.startsWith(" ") || cell.endsWith(" "))) {
+            hasWarned = true;
+            warn.accept(
+                    "blanks around cells are kept. To drop those outside of quotes, put a blank after each separator of the first row");
+        }
         ObjectNode value = JsonNodeFactory.instance.objectNode();
         for (int i = 0; i < cells.size(); i++) {
-            if (i < names.size() && !names.get(i).isEmpty()) {
+            if (hasName(i)) {
                 value.put(names.get(i), cells.get(i));
             } else if (!cells.get(i).isEmpty()) {
                 throw new IllegalArgumentException(
@@ -140,7 +192,7 @@ public final class CsvInput implements RecordInput {
             throw new IllegalArgumentException("it has " + cells.size() + " columns, but "
                     + (hasHeader ? "the header (the first row) has " : "--columns names ") + names.size());
         }
-        if (!rows.knowsSeparator() && SEPARATORS.and(CharMatcher.isNot(',')).matchesAnyOf(cells.get(0))) {
+        if (hasUnknownSeparator(cells)) {
             throw new IllegalArgumentException("it has a separator, but the first row has none: remove any title above"
                     + " the header, or give --csv-separator");
         }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -32,10 +33,17 @@ final class CsvRows {
             Pattern.compile("\"?sep=(" + SEPARATOR + ")\"?[,;\\t]*", Pattern.CASE_INSENSITIVE);
     private static final Pattern LINE_END = Pattern.compile("\r\n|\r|\n");
     private static final int COLUMNS_MAX = 16_384;
+    private static final int PREVIEW_CHARACTERS = 8_192;
 
     private final InputDestination to;
     private final CsvParser parser;
     private final boolean knowsSeparator;
+    private final char columnSeparator;
+    /** Whether the first row has a blank after each separator, as in typed files. Blanks around cells are then not part of them. */
+    private final boolean isPadded;
+
+    private final String start;
+
     private long line = 1;
     private long bytesOfRow;
 
@@ -53,17 +61,63 @@ final class CsvRows {
             in.readLine();
             line++;
             separator = given == null ? Character.valueOf(excel.group(1).charAt(0)) : given;
+            first = peekRow(in);
         } else if (given == null) {
             separator = separatorOf(first);
         }
         knowsSeparator = separator != null;
-        parser = CsvFactory.builder()
+        columnSeparator = separator == null ? ',' : separator;
+        isPadded = hasBlankAfterEach(columnSeparator, first);
+        start = peekAvailable(in);
+        parser = newParser(new RowLimit(in));
+    }
+
+    private CsvParser newParser(Reader in) throws IOException {
+        CsvParser created = CsvFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxStringLength(Integer.MAX_VALUE)
                         .build())
+                .configure(CsvParser.Feature.TRIM_SPACES, isPadded)
                 .build()
-                .createParser(new RowLimit(in));
-        parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator == null ? ',' : separator));
+                .createParser(in);
+        created.setSchema(CsvSchema.emptySchema().withColumnSeparator(columnSeparator));
+        return created;
+    }
+
+    private static boolean hasBlankAfterEach(char separator, String row) {
+        Quotes quotes = new Quotes();
+        boolean hasAny = false;
+        for (int i = 0; i < row.length() - 1; i++) {
+            if (!quotes.contain(row.charAt(i)) && row.charAt(i) == separator) {
+                if (row.charAt(i + 1) != ' ') {
+                    return false;
+                }
+                hasAny = true;
+            }
+        }
+        return hasAny;
+    }
+
+    /** Does not wait for more input, because it may come from a program that is still running. */
+    private static String peekAvailable(BufferedReader in) throws IOException {
+        char[] characters = new char[PREVIEW_CHARACTERS];
+        in.mark(PREVIEW_CHARACTERS + 1);
+        int count = in.ready() ? in.read(characters) : 0;
+        in.reset();
+        return new String(characters, 0, Math.max(0, count));
+    }
+
+    /** The cells of the first rows, as far as they have arrived and are valid. The last row may be incomplete. */
+    List<List<String>> preview() throws IOException {
+        List<List<String>> rows = new ArrayList<>();
+        try (CsvParser early = newParser(new StringReader(start))) {
+            while (early.nextToken() != null) {
+                rows.add(cells(early));
+            }
+        } catch (JsonProcessingException e) {
+            // reported when its row is read
+        }
+        return rows;
     }
 
     /** Skips blank lines, and returns the start of the next row. */
@@ -116,7 +170,7 @@ final class CsvRows {
                 isOpen = !isOpen;
                 canOpen = true;
             } else {
-                canOpen = USUAL_SEPARATORS.indexOf(next) >= 0;
+                canOpen = USUAL_SEPARATORS.indexOf(next) >= 0 || (canOpen && next == ' ');
             }
             return isOpen;
         }
@@ -135,17 +189,12 @@ final class CsvRows {
     @Nullable
     Row next() throws IOException {
         bytesOfRow = 0;
-        List<String> cells = new ArrayList<>();
+        List<String> cells;
         try {
             if (parser.nextToken() == null) {
                 return null;
             }
-            while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                if (cells.size() == COLUMNS_MAX) {
-                    throw stopped("a row has at most " + COLUMNS_MAX + " columns");
-                }
-                cells.add(parser.getText());
-            }
+            cells = cells(parser);
         } catch (JsonProcessingException e) {
             throw stopped("close each quote at the end of its column, and write a quote inside of quotes twice: "
                     + e.getOriginalMessage());
@@ -153,6 +202,17 @@ final class CsvRows {
         Row row = new Row(line++, cells);
         cells.forEach(cell -> line += LINE_END.matcher(cell).results().count());
         return row;
+    }
+
+    private List<String> cells(CsvParser from) throws IOException {
+        List<String> cells = new ArrayList<>();
+        while (from.nextToken() == JsonToken.VALUE_STRING) {
+            if (cells.size() == COLUMNS_MAX) {
+                throw stopped("a row has at most " + COLUMNS_MAX + " columns");
+            }
+            cells.add(from.getText());
+        }
+        return cells;
     }
 
     private IOException stopped(String cause) {

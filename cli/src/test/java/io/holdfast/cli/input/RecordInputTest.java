@@ -42,8 +42,9 @@ class RecordInputTest {
         return in -> new JsonInput(in, "f", TO, ZoneId.of("Asia/Tokyo"), warnings::add);
     }
 
-    private static Form csv(String... options) {
-        return in -> new CsvInput(in, "f", CommandLine.populateCommand(new CsvOptions(), options), null, TO);
+    private Form csv(String... options) {
+        return in ->
+                new CsvInput(in, "f", CommandLine.populateCommand(new CsvOptions(), options), null, TO, warnings::add);
     }
 
     private static List<String> read(Form form, String text) {
@@ -242,6 +243,45 @@ class RecordInputTest {
                 .singleElement()
                 .asString()
                 .contains(cause);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "March/Shop/id,name/1,Ann",
+                "March/Shop//id;name/1;Ann/Total",
+                "March,/Shop,/,/id,name/1,Ann",
+                "March,2026/Shop,Rome/id,name,city/1,Ann,Rome"
+            })
+    void shouldSendNothingOfAFileWithATitle(String rows) {
+        assertThat(read(csv(), rows.replace('/', '\n')))
+                .singleElement()
+                .asString()
+                .startsWith("stop: remove any title");
+    }
+
+    @Test
+    void shouldDropTheBlanksOfATypedFile() {
+        assertEachWayToSave(
+                csv("--key-column", "id"),
+                "name, id, \"city,state\"\nAnn , 7, \"Rome, GA\"\nTom, 8, \n",
+                "7={\"name\":\"Ann\",\"id\":\"7\",\"city,state\":\"Rome, GA\"}",
+                "8={\"name\":\"Tom\",\"id\":\"8\",\"city,state\":\"\"}");
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void shouldWarnOnceOfBlanksThatItKeeps() {
+        assertThat(read(csv("--key-column", "b"), "a,b\n1, 2\n3, 4\n"))
+                .hasSize(2)
+                .allMatch(record -> record.startsWith(" "));
+        assertThat(warnings).singleElement().asString().contains("blanks");
+    }
+
+    @Test
+    void shouldKeepNumbersAsTheyAreWritten() {
+        String numbers = "[0.00000001,0.00000000,1e3,1.50E-2,-0,-0.0,123456789012345678901234567890]";
+        assertThat(read(json(), "{\"value\":" + numbers + "}")).containsExactly("null=" + numbers);
     }
 
     @Test
