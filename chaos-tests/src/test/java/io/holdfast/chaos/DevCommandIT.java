@@ -13,6 +13,8 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.record.Compression;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,9 +60,32 @@ class DevCommandIT {
                         .isEqualTo(128 << 10);
             }
             assertThat(data).isNotEmptyDirectory();
+            assertThat(dev.printed()).contains("MQTT clients: 127.0.0.1:" + LocalGateway.MQTT.port(port));
             dev.process().destroy();
             dev.process().waitFor();
             assertThat(data).doesNotExist();
+        }
+    }
+
+    @Test
+    void shouldStartALocalClusterWithoutThePortsThatAreTaken(@TempDir Path folder) throws Exception {
+        int port = FreePort.findForNodes(1);
+        Path cluster = folder.resolve("cluster");
+        try (ServerSocket kafka = new ServerSocket(LocalGateway.KAFKA.port(port), 1, InetAddress.getLoopbackAddress());
+                ServerSocket amqp =
+                        new ServerSocket(LocalGateway.AMQP.port(port), 1, InetAddress.getLoopbackAddress());
+                DocumentedShell shell = new DocumentedShell(folder)) {
+            Job up = shell.start("./holdfast up --nodes 1 --dir " + cluster + " --port " + port + " 2>&1");
+
+            assertThat(up.process().waitFor()).as(up::printed).isZero();
+            assertThat(up.printed())
+                    .contains(
+                            "port " + kafka.getLocalPort() + " is taken",
+                            "port " + amqp.getLocalPort() + " is taken",
+                            "MQTT clients: ")
+                    .doesNotContain("Kafka's clients: ", "AMQP clients: ");
+        } finally {
+            LocalCluster.find(cluster).kill();
         }
     }
 

@@ -25,7 +25,7 @@ public final class FreePort {
     static int findForNodes(int nodes) {
         return find(first -> IntStream.range(first, first + PORTS_PER_NODE * nodes)
                 .flatMap(port -> IntStream.concat(
-                        IntStream.of(port, LocalCluster.kafkaPort(port)),
+                        IntStream.of(port),
                         Arrays.stream(LocalGateway.values()).mapToInt(gateway -> gateway.port(port))))
                 .allMatch(LocalCluster::isFree));
     }

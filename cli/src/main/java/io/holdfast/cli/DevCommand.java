@@ -61,10 +61,12 @@ final class DevCommand implements Callable<Integer> {
                 "listen.raft-port=" + (port + 1),
                 "listen.http-port=" + (port + 2),
                 "listen.node-port=" + (port + 3),
-                "listen.kafka-port=" + ifFree(LocalCluster.kafkaPort(port), "Kafka's clients"),
                 "cluster.initial-nodes=1@127.0.0.1:" + (port + 3)));
         for (LocalGateway gateway : LocalGateway.values()) {
-            flags.add(gateway.setting().key() + "=" + ifFree(gateway.port(port), gateway.clients()));
+            String flag = gateway.setting().key() + "=";
+            if (settings.stream().noneMatch(setting -> setting.startsWith(flag))) {
+                flags.add(flag + gateway.freePort(port, "this node", Output::error));
+            }
         }
         flags.addAll(settings);
         long started = System.nanoTime();
@@ -82,17 +84,18 @@ final class DevCommand implements Callable<Integer> {
                 (System.nanoTime() - started) / 1e9,
                 port + 2));
         Output.line("data is in " + data + (directory == null ? ", until you press Ctrl-C" : ""));
+        printAddresses(node);
         stopped.await();
         return 0;
     }
 
-    /** 0 if another program, maybe another broker, has the port. */
-    private static int ifFree(int wanted, String clients) {
-        if (wanted == 0 || LocalCluster.isFree(wanted)) {
-            return wanted;
+    private static void printAddresses(Node node) {
+        for (LocalGateway gateway : LocalGateway.values()) {
+            int port = node.gatewayPort(gateway.setting().gateway());
+            if (port != 0) {
+                Output.line(gateway.clients() + ": 127.0.0.1:" + port);
+            }
         }
-        Output.error("port " + wanted + " is taken: this node does not serve " + clients);
-        return 0;
     }
 
     private Node start(List<String> flags, Path data) throws IOException, InterruptedException {

@@ -6,6 +6,8 @@ import io.holdfast.cli.local.LocalNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -87,9 +89,10 @@ final class UpCommand implements Callable<Integer> {
         for (LocalNode node : cluster.nodes()) {
             Output.line("node " + node.id() + " serves on " + node.address() + ", process " + node.pid() + ", log "
                     + node.logFile());
+            node.portWarnings().forEach(Output::error);
         }
         Output.line("console: " + cluster.node(1).httpUrl());
-        Output.line("Kafka's clients: " + cluster.node(1).kafkaAddress());
+
         for (LocalGateway gateway : LocalGateway.values()) {
             printAddress(cluster, gateway);
         }
@@ -103,12 +106,18 @@ final class UpCommand implements Callable<Integer> {
 
     /** A node has no port for a gateway if another program had it. */
     private static void printAddress(LocalCluster cluster, LocalGateway gateway) throws IOException {
+        List<String> addresses = new ArrayList<>();
         for (LocalNode node : cluster.nodes()) {
-            String address = node.gatewayAddress(gateway);
-            if (!address.isEmpty()) {
-                Output.line(gateway.clients() + ": " + address);
-                return;
-            }
+            addresses.add(node.gatewayAddress(gateway));
+        }
+        boolean lacksSome = addresses.removeIf(String::isEmpty);
+        if (addresses.isEmpty()) {
+            return;
+        }
+        Output.line(gateway.clients() + ": " + addresses.get(0));
+        if (lacksSome && gateway == LocalGateway.KAFKA) {
+            Output.error(
+                    "Kafka's clients need a port on each node: free the ports and restart, or use another --port for a new cluster");
         }
     }
 }

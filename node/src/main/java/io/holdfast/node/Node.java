@@ -204,6 +204,11 @@ public final class Node implements Closeable {
         return config.apiAddress();
     }
 
+    /** 0 if the node does not serve this protocol. */
+    public int gatewayPort(String gateway) {
+        return config.gatewayPort(gateway);
+    }
+
     @Override
     public void close() {
         drain.run();

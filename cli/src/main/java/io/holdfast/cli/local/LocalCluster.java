@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** Nodes on this machine, as separate processes on loopback addresses. Another process can find the cluster by its folder. */
 public final class LocalCluster {
     public static final String PORTS_FILE = "cluster.properties";
-    private static final int KAFKA_AFTER_API = 1_692;
-    private static final int PORT_MAX = 65_535;
     private static final String CERTIFICATES = "certificates";
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
 
@@ -40,8 +38,7 @@ public final class LocalCluster {
 
     /** The port for Kafka's clients beside an API port: 9092, where they look first, for 7400. 0 if there is no such port. */
     public static int kafkaPort(int apiPort) {
-        int port = apiPort + KAFKA_AFTER_API;
-        return port > PORT_MAX ? 0 : port;
+        return LocalGateway.KAFKA.port(apiPort);
     }
 
     /** Whether a node could listen on this port of the loopback address. */

@@ -1,9 +1,11 @@
 package io.holdfast.cli.local;
 
 import io.holdfast.node.config.Setting;
+import java.util.function.Consumer;
 
 /** The protocols whose ports a local node chooses at each start, because another broker on this machine may have them. */
 public enum LocalGateway {
+    KAFKA(Setting.LISTEN_KAFKA_PORT, 9092, "Kafka's clients"),
     NATS(Setting.LISTEN_NATS_PORT, 4222, "NATS clients"),
     AMQP(Setting.LISTEN_AMQP_PORT, 5672, "AMQP clients"),
     STOMP(Setting.LISTEN_STOMP_PORT, 61613, "STOMP clients"),
@@ -30,6 +32,16 @@ public enum LocalGateway {
     /** Such as "NATS clients". */
     public String clients() {
         return clients;
+    }
+
+    /** That of {@link #port}, or 0 if another program has it. */
+    public int freePort(int apiPort, String node, Consumer<String> warn) {
+        int port = port(apiPort);
+        if (port == 0 || LocalCluster.isFree(port)) {
+            return port;
+        }
+        warn.accept("port " + port + " is taken: " + node + " does not serve " + clients);
+        return 0;
     }
 
     /** Its port beside an API port: the usual one for 7400. 0 if there is no such port. */

@@ -29,6 +29,7 @@ public final class LocalNode {
     private final int id;
     private final Path folder;
     private final LocalPorts ports;
+    private final List<String> portWarnings = new ArrayList<>();
     private List<String> moreJvmOptions = List.of();
     private List<String> launcher = List.of();
     private Map<String, String> environment = Map.of();
@@ -91,9 +92,9 @@ public final class LocalNode {
         return ports.host() + ":" + ports.node();
     }
 
-    /** host:port for Kafka's clients; empty if there is none. */
-    public String kafkaAddress() {
-        return ports.kafka() == 0 ? "" : ports.host() + ":" + ports.kafka();
+    /** What the last {@link #start} has to say about ports that other programs have. */
+    public List<String> portWarnings() {
+        return List.copyOf(portWarnings);
     }
 
     /** host:port that {@link #start} has last chosen for the clients of a gateway; empty if it has chosen none. */
@@ -162,6 +163,7 @@ public final class LocalNode {
         command.add(classPath);
         command.add("io.holdfast.cli.Main");
         command.addAll(List.of("server", "--config", folder.resolve(CONFIG_FILE).toString()));
+        portWarnings.clear();
         for (LocalGateway gateway : LocalGateway.values()) {
             command.addAll(choosePort(gateway));
         }
@@ -175,14 +177,16 @@ public final class LocalNode {
         Files.writeString(folder.resolve(PID_FILE), Long.toString(process.pid()));
     }
 
-    /** Returns the flags for it. The port is not in the configuration, because another broker may have it at the next start. */
+    /** Returns the flags for it. Each start chooses again, because another broker may have the port by then. */
     private List<String> choosePort(LocalGateway gateway) throws IOException {
-        int port = ports.of(gateway);
         Files.deleteIfExists(addressFile(gateway));
-        if (port == 0 || hasOwn(gateway.setting()) || !LocalCluster.isFree(port)) {
+        if (ports.of(gateway) == 0 || hasOwn(gateway.setting(), ports.of(gateway))) {
             return List.of();
         }
-        Files.writeString(addressFile(gateway), ports.host() + ":" + port);
+        int port = gateway.freePort(ports.api(), "node " + id, portWarnings::add);
+        if (port != 0) {
+            Files.writeString(addressFile(gateway), ports.host() + ":" + port);
+        }
         return List.of("--set", gateway.setting().key() + "=" + port);
     }
 
@@ -190,9 +194,11 @@ public final class LocalNode {
         return folder.resolve(gateway.setting().gateway() + ".address");
     }
 
-    private boolean hasOwn(Setting port) throws IOException {
+    /** Whether the user has chosen another port than the usual one. */
+    private boolean hasOwn(Setting port, int usual) throws IOException {
         return System.getenv(port.environmentName()) != null
-                || Files.readString(folder.resolve(CONFIG_FILE), UTF_8).contains(port.gateway() + "-port");
+                || Files.readAllLines(folder.resolve(CONFIG_FILE), UTF_8).stream()
+                        .anyMatch(line -> line.contains(port.gateway() + "-port") && !line.endsWith(" " + usual));
     }
 
     private Optional<ProcessHandle> process() {
