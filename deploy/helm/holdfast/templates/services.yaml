@@ -24,3 +24,10 @@ spec:
   selector: {{- include "holdfast.labels" . | nindent 4 }}
   ports:
     - { name: api, port: 7400, targetPort: api }
+    - { name: http, port: 7402, targetPort: http }
+    {{- range $name, $port := .Values.settings }}
+    {{- $protocol := $name | trimPrefix "HOLDFAST_LISTEN_" | trimSuffix "_PORT" | lower | replace "_" "-" }}
+    {{- if and (regexMatch "^HOLDFAST_LISTEN_.+_PORT$" $name) (int $port) (not (has $protocol (list "api" "raft" "http" "node"))) }}
+    - { name: {{ $protocol }}, port: {{ int $port }} }
+    {{- end }}
+    {{- end }}

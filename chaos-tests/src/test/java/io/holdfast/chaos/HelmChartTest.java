@@ -9,6 +9,7 @@ import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.config.Setting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,6 +105,23 @@ class HelmChartTest {
                         .asBoolean())
                 .as("nodes find each other before they are ready")
                 .isTrue();
+    }
+
+    @Test
+    void theServiceForClientsHasEachEnabledPort() throws Exception {
+        Map<String, Object> values = new HashMap<>();
+        List<String> ports = new ArrayList<>(List.of("7400", "7402"));
+        for (Setting gateway : Setting.gatewayPorts()) {
+            String port = Integer.toString(9000 + ports.size());
+            values.put("settings." + gateway.environmentName(), port);
+            ports.add(port);
+        }
+        assertThat(only(render(values), "Service", "log").findValuesAsText("port"))
+                .containsExactlyInAnyOrderElementsOf(ports);
+
+        values.replaceAll((setting, port) -> 0);
+        assertThat(only(render(values), "Service", "log").findValuesAsText("port"))
+                .containsExactly("7400", "7402");
     }
 
     @Test
