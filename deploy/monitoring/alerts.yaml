@@ -137,3 +137,45 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }}, or its authority, expires in less than two weeks"
           description: "Run holdfast certificate create with --renew, and copy the files to the nodes. They need no restart."
+      - alert: HoldfastSessionsMissRecords
+        expr: >-
+          increase(holdfast_sessions_missed_records_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "On {{ $labels.instance }} retention has deleted records before MQTT sessions read them"
+          description: "Keep the topic's records longer, or delete the sessions of clients that do not return."
+      - alert: HoldfastMessagesNotStored
+        expr: >-
+          increase(holdfast_router_not_stored_total[10m]) > 0
+          or increase(holdfast_broker_not_stored_total[10m]) > 0
+          or increase(holdfast_broker_from_subjects_lost_total[10m]) > 0
+          or increase(holdfast_retained_failed_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "On {{ $labels.instance }} topics or queues have refused messages"
+          description: "A publisher without confirms may not know. Look for full queues and disks: holdfast doctor"
+      - alert: HoldfastLiveMessagesDropped
+        expr: >-
+          increase(holdfast_live_dropped_slow_total[10m]) > 0
+          or increase(holdfast_live_dropped_between_nodes_total[10m]) > 0
+          or increase(holdfast_router_feed_skipped_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "On {{ $labels.instance }} live subscribers have missed messages"
+          description: "Find the slow subscribers, and check the network between the nodes."
+      - alert: HoldfastTemporaryQueuesRefuse
+        expr: >-
+          increase(holdfast_temporary_refused_memory_total[10m]) > 0
+          or increase(holdfast_temporary_refused_between_nodes_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "On {{ $labels.instance }} messages have not reached temporary queues"
+          description: "Use durable queues for backlogs, and check the network between the nodes."
+      - alert: HoldfastDeadLettersNotDelivered
+        expr: >-
+          increase(holdfast_temporary_lost_dead_letters_total[10m]) > 0
+          or increase(holdfast_broker_dead_letters_unrouted_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "On {{ $labels.instance }} dead letters have reached no queue"
+          description: "Check the bindings of the dead-letter exchanges, and the limits of their queues."

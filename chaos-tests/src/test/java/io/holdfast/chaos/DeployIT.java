@@ -161,6 +161,12 @@ class DeployIT {
                     .collect(Collectors.toSet());
             assertThat(asked).hasSizeGreaterThan(15);
             assertThat(there).containsAll(asked);
+            assertThat(there)
+                    .filteredOn(
+                            name -> name.matches(
+                                    "holdfast_(?!queue_lease|refusals).*(lost|dropped|missed|skipped|not_stored|refused).*_total"))
+                    .isNotEmpty()
+                    .allMatch(alerts.toString()::contains, "have an alert");
             cluster.passed();
         }
     }
