@@ -12,7 +12,8 @@
 # speed, the producers together wait for at most 4,000 confirms. The steady load has 1,000 messages per second over all queues. Its latency
 # is the time from the publish until the consumer has the message. 16:full or 16:steady runs only that load.
 #
-# WARM_SECONDS (60) is the load on each system before the first measurement. In each of ROUNDS (3), a load gets new queues and
+# Each system first runs at full speed for WARM_SECONDS (60), and under the steady load for STEADY_WARM_SECONDS (90): Java optimizes
+# the code for small batches only then. In each of ROUNDS (3), a load gets new queues and
 # a new client, runs for CLIENT_WARM_SECONDS (10; at least 4), and is measured for SECONDS_EACH (10). A round gives the median of its seconds.
 # The table has the median of the rounds, and their range. Other variables: OUT, BENCH_WORK (folder for all data).
 . "$(dirname "$0")/lib.sh"
@@ -23,6 +24,7 @@ seconds=${SECONDS_EACH:-10}
 rounds=${ROUNDS:-3}
 client_warm=${CLIENT_WARM_SECONDS:-10}
 warm=${WARM_SECONDS:-60}
+steady_warm=${STEADY_WARM_SECONDS:-90}
 out=${OUT:-$here/target/amqp.md}
 tool=$work/perf-test
 results=$work/amqp-results
@@ -103,6 +105,7 @@ for system in $systems; do
   [ "$system" = rabbitmq ] || servers=$amqp_ports
   uris=$(echo "$servers" | sed 's#127#amqp://127#g')
   perf_test 16 "$warm"
+  perf_test 16 "$steady_warm" --rate 62.5 --producer-random-start-delay 1
   for _ in $(seq "$rounds"); do
     for count in $counts; do
       n=${count%:*}
@@ -120,7 +123,7 @@ done
 system=none
 {
   printf '# Declared queues beside quorum queues\n\n    %s\n\n' \
-    "SYSTEMS=\"$systems\" QUEUES=\"$counts\" ROUNDS=$rounds SECONDS_EACH=$seconds CLIENT_WARM_SECONDS=$client_warm WARM_SECONDS=$warm bench/amqp.sh"
+    "SYSTEMS=\"$systems\" QUEUES=\"$counts\" ROUNDS=$rounds SECONDS_EACH=$seconds CLIENT_WARM_SECONDS=$client_warm WARM_SECONDS=$warm STEADY_WARM_SECONDS=$steady_warm bench/amqp.sh"
   echo '| queues | system | full speed: confirmed/s | received/s | steady: received/s | p50, ms | p99, ms |'
   echo '|---|---|---|---|---|---|---|'
   sort -s -n -k2,2 "$tool/rows"

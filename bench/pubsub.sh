@@ -9,6 +9,7 @@
 #          settings, and "tuned": with batches of 1,000 messages and 20,000 outstanding ones. The worker has Google's 5 threads. It finds its
 #          own window, or holds Google's 1,000 messages, or 20,000.
 # key      Both clients with their defaults receive a backlog that has one ordering key.
+# worker   On request: only the queue worker, with its own window and with fixed ones.
 # filter   A producer and a worker at full speed, with and without a second group that consumes one record in 1,000 by a filter.
 # backlog  The memory of the nodes while a slow subscriber works on each of BACKLOGS ("1000000 10000000") messages of 16 bytes.
 #
@@ -18,8 +19,8 @@
 parts=${PARTS:-rates key filter backlog}
 for part in $parts; do
   case $part in
-    rates | key | filter | backlog) ;;
-    *) echo "there is no part $part: choose from rates, key, filter and backlog" >&2; exit 2 ;;
+    rates | key | worker | filter | backlog) ;;
+    *) echo "there is no part $part: choose from rates, key, worker, filter and backlog" >&2; exit 2 ;;
   esac
 done
 
