@@ -104,5 +104,7 @@ public enum ErrorReason {
     /** No snapshot has this name. It may have expired. */
     SNAPSHOT_NOT_FOUND,
     /** A snapshot has this name already. */
-    SNAPSHOT_EXISTS
+    SNAPSHOT_EXISTS,
+    /** No open connection has this id. */
+    CONNECTION_NOT_FOUND
 }

@@ -114,7 +114,12 @@ final class NodeFoundation {
                         inbound,
                         responses));
         gatewayPorts = new GatewayPorts(
-                config, tls == null ? null : tls.forGateways(), server.userConnections(), inbound, responses);
+                config,
+                tls == null ? null : tls.forGateways(),
+                server.userConnections(),
+                server.registry(),
+                inbound,
+                responses);
         http = config.httpPort() == 0
                 ? null
                 : steps.started("http", new HttpServer(gatewayPorts, figures, registry, notReady, threads.requests));

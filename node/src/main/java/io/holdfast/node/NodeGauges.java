@@ -5,17 +5,21 @@ import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.partition.PartitionHost;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.GroupHealth;
-import io.holdfast.node.server.ApiServer;
 
 /** Registers the metrics that are measured when they are read. */
 final class NodeGauges {
     private NodeGauges() {}
 
     static void register(
-            MetricRegistry registry, ClusterState state, PartitionHost partitions, DiskSpace disk, ApiServer server) {
+            MetricRegistry registry,
+            ClusterState state,
+            PartitionHost partitions,
+            DiskSpace disk,
+            ConnectionRegistry clients) {
         registry.register(
                 "holdfast.partitions", (Gauge<Integer>) () -> state.replicas().size());
         registry.register("holdfast.partitions.leading", (Gauge<Long>) () -> state.replicas().values().stream()
@@ -43,7 +47,7 @@ final class NodeGauges {
                 .sum());
         registry.register("holdfast.disk.bytes", (Gauge<Long>) disk::totalBytes);
         registry.register("holdfast.disk.free.bytes", (Gauge<Long>) disk::freeBytes);
-        registry.register("holdfast.connections", (Gauge<Integer>) server::connections);
+        registry.register("holdfast.connections", (Gauge<Integer>) clients::count);
         registerHealth(registry, state.health(), state.nodeId());
     }
 

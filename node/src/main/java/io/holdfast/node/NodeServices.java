@@ -7,6 +7,7 @@ import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
 import io.holdfast.node.compaction.Compactor;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.connection.ProtocolMetrics;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.gateway.GatewayContext;
@@ -56,7 +57,7 @@ final class NodeServices {
         security.protect(base.server);
         GatewayOperations operations = new GatewayOperations(security.guard());
         NodeMetrics metrics = new NodeMetrics(base.registry);
-        NodeGauges.register(base.registry, state, groups.partitions, base.disk, base.server);
+        NodeGauges.register(base.registry, state, groups.partitions, base.disk, base.server.registry());
         NodeContext node = new NodeContext(
                 config,
                 state,
@@ -71,7 +72,8 @@ final class NodeServices {
                 threads.requests,
                 threads.streamReads,
                 threads.timer,
-                base.memory);
+                base.memory,
+                base.server.registry());
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
@@ -100,6 +102,7 @@ final class NodeServices {
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
+        base.figures.register(new ProtocolMetrics(node.clients()));
         steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));

@@ -85,6 +85,21 @@ public final class RecordBatch {
                 && (buffer.getShort(buffer.position() + ATTRIBUTES_AT) & Compression.CODE_MASK) == 0;
     }
 
+    /** How many records the batches in a buffer claim to have. It checks nothing, and stops at bytes that are no batch. */
+    public static int recordsIn(ByteBuffer batches) {
+        long records = 0;
+        int at = batches.position();
+        while (batches.limit() - at >= HEADER_BYTES) {
+            int size = LENGTH_OVERHEAD + batches.getInt(at + LENGTH_OVERHEAD - Integer.BYTES);
+            if (size < HEADER_BYTES || size > batches.limit() - at) {
+                break;
+            }
+            records += Math.max(0, batches.getInt(at + HEADER_BYTES - Integer.BYTES));
+            at += size;
+        }
+        return (int) Math.min(Integer.MAX_VALUE, records);
+    }
+
     public int sizeInBytes() {
         return bytes.remaining();
     }

@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupResult;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupStage;
+import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.ErrorReason;
@@ -269,6 +270,17 @@ public final class ConsumerGroupCoordinator {
                                     .build();
                 })
                 .thenApply(result -> !views.exists(unused.name()));
+    }
+
+    /** Measures the progress of members that a gateway keeps. Their commits are stored as seeks. */
+    public void committedOutside(String group, List<OffsetRow> offsets) {
+        long nanos = System.nanoTime();
+        offsets.stream()
+                .filter(one -> !one.getForget())
+                .forEach(one -> rates.reached(
+                        new GroupPartition(group, new PartitionName(one.getTopicId(), one.getPartition())),
+                        one.getOffset(),
+                        nanos));
     }
 
     private static void check(String group, ConsumerGroupResult result) {

@@ -138,6 +138,9 @@ public final class ConsumerGroupViews {
                 }
                 Long committed = partition.committed();
                 if (committed != null) {
+                    known.addOtherOwnersBuilder()
+                            .setConsumedPerSecond(
+                                    rates.perSecond(new GroupPartition(group, partition.name()), System.nanoTime()));
                     OffsetRow.Builder other = known.addOthersBuilder()
                             .setTopicId(partition.name().topicId())
                             .setPartition(partition.name().partition())

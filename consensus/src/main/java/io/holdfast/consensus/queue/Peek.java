@@ -105,13 +105,15 @@ final class Peek {
 
     private Peeked peeked(long offset, Status status, RecordCache.@Nullable Found record) {
         Status.Failure failure = status.failure();
+        boolean isKept = NonExpiringLeases.isKept(status);
         return new Peeked(
                 offset,
                 phase(status),
                 status.delivered(),
                 status.failed(),
                 status.member(),
-                Math.max(0, status.dueMs() - clockMs),
+                isKept ? 0 : Math.max(0, status.dueMs() - clockMs),
+                isKept ? Math.max(1, clockMs - status.leasedMs()) : 0,
                 failure == null ? "" : failure.reason(),
                 failure == null ? 0 : failure.lastMs(),
                 record == null ? 0 : record.appendMs(),

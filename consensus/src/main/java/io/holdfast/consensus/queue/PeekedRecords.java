@@ -18,6 +18,7 @@ public record PeekedRecords(List<Peeked> records, long nextOffset) {
      *
      * @param member the current or last holder of its lease; empty if it was never leased
      * @param remainingMs time until the lease ends or the retry is due; 0 if neither applies
+     * @param heldMs how long a lease has lasted that does not expire; otherwise 0
      * @param lastFailureMs 0 if it has not failed
      * @param appendMs 0 if {@code record} is null
      * @param record null if the log no longer has it
@@ -29,6 +30,7 @@ public record PeekedRecords(List<Peeked> records, long nextOffset) {
             int failed,
             String member,
             long remainingMs,
+            long heldMs,
             String lastFailure,
             long lastFailureMs,
             long appendMs,

@@ -4,11 +4,14 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.SessionRow;
+import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.SubscriptionPage;
+import io.holdfast.v1.SessionSubscription;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -94,5 +97,18 @@ public final class SessionParts {
 
     private static Refusal unreadable(SessionRow row) {
         return Refusal.invalid("leave out session '" + row.getClientId() + "': its state cannot be read");
+    }
+
+    public static SessionSubscription view(StoredSubscription stored) {
+        return SessionSubscription.newBuilder()
+                .setName(stored.getName())
+                .addAllFilters(stored.getFiltersList())
+                .setGroup(stored.getGroup())
+                .setQos(stored.getQos())
+                .setNoLocal(stored.getNoLocal())
+                .setRetainAsPublished(stored.getRetainAsPublished())
+                .setId(stored.getId())
+                .setSubscribeTime(Timestamps.fromMillis(stored.getSinceMs()))
+                .build();
     }
 }

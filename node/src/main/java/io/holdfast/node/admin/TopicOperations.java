@@ -23,6 +23,7 @@ import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.DisplayNames;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
@@ -208,7 +209,9 @@ public final class TopicOperations {
                 .filter(topic -> topic.getName().startsWith(request.getPrefix()))
                 .filter(topic -> !SystemTopics.isSystem(topic.getName()))
                 .filter(topic -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.getName()))
-                .map(TopicOperations::toApi)
+                .map(topic -> toApi(topic).toBuilder()
+                        .setDisplayName(DisplayNames.of(state.image(), topic))
+                        .build())
                 .toList();
         Page<Topic> page = Page.of(topics, Topic::getName, request.getPageSize(), request.getPageToken());
         return CompletableFuture.completedFuture(ListTopicsResponse.newBuilder()

@@ -37,12 +37,12 @@ final class ConsumerGroupNodeOperations {
     }
 
     private CompletableFuture<ListShardResponse> listShard(RequestContext context, ListShardRequest request) {
-        return local.list(context, request);
+        return local.list(context, request, shards);
     }
 
     private CompletableFuture<DescribeInShardResponse> describeInShard(
             RequestContext context, DescribeInShardRequest request) {
-        return local.describe(context, shards.of(request.getName()), request.getName());
+        return local.describe(context, shards.of(request.getName()), request);
     }
 
     private CompletableFuture<SeekInShardResponse> seekInShard(RequestContext context, SeekInShardRequest request) {

@@ -106,22 +106,36 @@ final class ConsumerGroupOperations {
                 ? shards.forMember(context, request.getGroup())
                 : CompletableFuture.completedFuture(shards.of(request.getGroup()));
         return shard.thenCompose(group -> atLeader(
-                context,
-                group,
-                coordinator -> {
-                    outside.check(request.getGroup());
-                    access.checkHeartbeat(context, request, coordinator.views());
-                    return coordinator
-                            .heartbeat(request, config, true, false, waitMs)
-                            .thenApply(answer -> answer.toBuilder()
-                                    .setHeader(headers.header())
-                                    .build());
-                },
-                node -> node.heartbeat(request)));
+                        context,
+                        group,
+                        coordinator -> {
+                            outside.check(request.getGroup());
+                            access.checkHeartbeat(context, request, coordinator.views());
+                            return coordinator
+                                    .heartbeat(request, config, true, false, waitMs)
+                                    .thenApply(answer -> answer.toBuilder()
+                                            .setHeader(headers.header())
+                                            .build());
+                        },
+                        node -> node.heartbeat(request)))
+                .thenApply(answer -> {
+                    LeaveConsumerGroupRequest leave = LeaveConsumerGroupRequest.newBuilder()
+                            .setGroup(request.getGroup())
+                            .setMemberId(request.getMemberId())
+                            .build();
+                    context.client()
+                            .consumers()
+                            .heartbeat(
+                                    leave.getGroup(),
+                                    leave.getMemberId(),
+                                    () -> leaveConsumerGroup(RequestContext.ofNode(state.nodeId()), leave));
+                    return answer;
+                });
     }
 
     private CompletableFuture<LeaveConsumerGroupResponse> leaveConsumerGroup(
             RequestContext context, LeaveConsumerGroupRequest request) {
+        context.client().consumers().left(request.getGroup(), request.getMemberId());
         return atLeader(
                 context,
                 shards.of(request.getGroup()),
@@ -189,7 +203,7 @@ final class ConsumerGroupOperations {
     private CompletableFuture<ListConsumerGroupsResponse> listConsumerGroups(
             RequestContext context, ListConsumerGroupsRequest request) {
         return GrpcFutures.all(shards.all().stream()
-                        .map(shard -> leaders.list(context, shard))
+                        .map(shard -> leaders.list(context, shard, true))
                         .toList())
                 .thenApply(parts -> {
                     List<ConsumerGroup> groups = new ArrayList<>();
@@ -209,7 +223,7 @@ final class ConsumerGroupOperations {
 
     private CompletableFuture<DescribeConsumerGroupResponse> describeConsumerGroup(
             RequestContext context, DescribeConsumerGroupRequest request) {
-        return leaders.describe(context, request.getName())
+        return leaders.describe(context, request.getName(), true)
                 .thenCompose(known -> describe(context, known))
                 .thenApply(whole -> access.visible(context, whole));
     }
@@ -220,10 +234,14 @@ final class ConsumerGroupOperations {
         for (int i = 0; i < known.getStartsCount(); i++) {
             partitions.add(lag.complete(context, known.getDescription().getPartitions(i), known.getStarts(i)));
         }
-        for (OffsetRow other : known.getOthersList()) {
+        for (int i = 0; i < known.getOthersCount(); i++) {
+            OffsetRow other = known.getOthers(i);
             TopicRow topic = state.image().topic(other.getTopicId());
             if (topic != null) {
-                ConsumerGroupPartition partition = ConsumerGroupPartition.newBuilder()
+                ConsumerGroupPartition owner = i < known.getOtherOwnersCount()
+                        ? known.getOtherOwners(i)
+                        : ConsumerGroupPartition.getDefaultInstance();
+                ConsumerGroupPartition partition = owner.toBuilder()
                         .setPartition(TopicPartition.newBuilder()
                                 .setTopic(topic.getName())
                                 .setTopicId(topic.getTopicId())

@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -68,7 +67,7 @@ public final class CoordinatedGroups {
     }
 
     /** @param members whether a group has members that only the gateway knows. Must not block */
-    public void setOutsideMembers(Predicate<String> members, Supplier<CompletableFuture<?>> storeSubscriptions) {
+    public void setOutsideMembers(GatewayMembers members, Supplier<CompletableFuture<?>> storeSubscriptions) {
         outside.areKnownTo(members, storeSubscriptions);
     }
 
@@ -76,7 +75,7 @@ public final class CoordinatedGroups {
     public CompletableFuture<List<ConsumerGroup>> list(RequestContext context) {
         List<CompletableFuture<ListShardResponse>> here = shards.all().stream()
                 .filter(this::isHere)
-                .map(shard -> leaders.list(context, shard))
+                .map(shard -> leaders.list(context, shard, false))
                 .toList();
         return GrpcFutures.all(here)
                 .thenApply(parts -> parts.stream()
@@ -135,6 +134,14 @@ public final class CoordinatedGroups {
                 .thenCompose(shard -> local.onLeader(shard, coordinator -> {
                     outside.check(request.getGroup());
                     access.checkHeartbeat(context, request, coordinator.views());
+                    String group = request.getGroup();
+                    String member = request.getMemberId();
+                    context.client()
+                            .consumers()
+                            .heartbeat(
+                                    group,
+                                    member,
+                                    () -> leave(RequestContext.ofNode(state.nodeId()), group, member, false));
                     return coordinator.heartbeat(
                             request,
                             ConsumerGroupRequests.complete(request.getCreateWith()),
@@ -148,6 +155,7 @@ public final class CoordinatedGroups {
     public CompletableFuture<Void> leave(RequestContext context, String group, String member, boolean keepPlace) {
         try {
             access.checkMember(context, "LeaveConsumerGroup", group);
+            context.client().consumers().left(group, member);
             return local.onLeader(shards.of(group), coordinator -> {
                 access.checkLeave(context, group, member, coordinator.views());
                 return coordinator.leave(group, member, keepPlace);

@@ -4,6 +4,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.DescribeInShardResponse;
@@ -144,7 +145,12 @@ public final class GroupOffsets {
         List<OffsetRow> rows = new ArrayList<>();
         offsets.forEach(
                 (place, committed) -> rows.add(committed.offset < 0 ? forgotten(place) : row(place, committed)));
-        return creating(group, () -> write.apply(rows));
+        return creating(group, () -> write.apply(rows)).thenRun(() -> {
+            PartitionReplica shard = state.replica(shards.of(group));
+            if (shard != null) {
+                shard.consumerGroups().coordinator().committedOutside(group, rows);
+            }
+        });
     }
 
     /** The subscription of a member that may be in the group. Nothing is stored yet. */

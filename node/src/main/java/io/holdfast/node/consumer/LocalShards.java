@@ -6,6 +6,7 @@ import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.DescribeInShardRequest;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.ListPositionsRequest;
 import io.holdfast.internal.v1.ListPositionsResponse;
@@ -67,18 +68,29 @@ final class LocalShards {
                         shard, coordinator -> CompletableFuture.completedFuture(question.apply(coordinator.views()))));
     }
 
-    CompletableFuture<ListShardResponse> list(RequestContext context, ListShardRequest request) {
+    CompletableFuture<ListShardResponse> list(RequestContext context, ListShardRequest request, GroupShards shards) {
         GroupId shard = GroupId.ofPartition(request.getTopicId(), request.getShard());
         return fresh(
                 context,
                 shard,
                 views -> ListShardResponse.newBuilder()
-                        .addAllGroups(views.list())
+                        .addAllGroups(
+                                request.getWithOutsideMembers()
+                                        ? outside.list(
+                                                views, group -> shards.of(group).equals(shard))
+                                        : views.list())
                         .build());
     }
 
-    CompletableFuture<DescribeInShardResponse> describe(RequestContext context, GroupId shard, String name) {
-        return fresh(context, shard, views -> views.describe(name));
+    CompletableFuture<DescribeInShardResponse> describe(
+            RequestContext context, GroupId shard, DescribeInShardRequest request) {
+        String name = request.getName();
+        return fresh(
+                context,
+                shard,
+                views -> request.getWithOutsideMembers()
+                        ? outside.describe(views, name, state.image())
+                        : views.describe(name));
     }
 
     CompletableFuture<SeekInShardResponse> seek(GroupId shard, SeekInShardRequest request) {

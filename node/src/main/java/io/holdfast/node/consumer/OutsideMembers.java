@@ -1,22 +1,40 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.consumer.ConsumerGroupViews;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.internal.v1.DescribeInShardResponse;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.Headers;
+import io.holdfast.record.WallClock;
+import io.holdfast.v1.ConsumerGroup;
+import io.holdfast.v1.ConsumerGroupConfig;
+import io.holdfast.v1.ConsumerGroupMember;
+import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.TopicPartition;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Groups whose members a gateway keeps in memory, because they assign partitions among themselves. Nobody else can join such a group, or change
  * its offsets, until these members have left. Asked on the node that coordinates the group. Any thread.
  */
 final class OutsideMembers {
-    private volatile Predicate<String> hasMembers = group -> false;
+    private volatile @Nullable GatewayMembers gateway;
     private volatile Supplier<CompletableFuture<?>> storeSubscriptions = () -> CompletableFuture.completedFuture(null);
 
-    /** @param members whether a group has members that only the gateway knows. Must not block */
-    void areKnownTo(Predicate<String> members, Supplier<CompletableFuture<?>> storeSubscriptions) {
-        hasMembers = members;
+    void areKnownTo(GatewayMembers members, Supplier<CompletableFuture<?>> storeSubscriptions) {
+        gateway = members;
         this.storeSubscriptions = storeSubscriptions;
     }
 
@@ -26,7 +44,8 @@ final class OutsideMembers {
     }
 
     boolean areIn(String group) {
-        return hasMembers.test(group);
+        GatewayMembers known = gateway;
+        return known != null && known.hasMembers(group);
     }
 
     /** @throws Refusal if the group has such members */
@@ -37,5 +56,72 @@ final class OutsideMembers {
                     "stop the members of consumer group '" + group
                             + "' first: they use Kafka's classic protocol, which excludes others");
         }
+    }
+
+    private Map<ConsumerGroupMember, List<TopicPartition>> members(String group) {
+        GatewayMembers known = gateway;
+        return known == null ? Map.of() : known.members(group);
+    }
+
+    /** The groups of a shard with these members. A group is stored only from its first commit on. */
+    Collection<ConsumerGroup> list(ConsumerGroupViews stored, Predicate<String> isInShard) {
+        Map<String, ConsumerGroup> all = new LinkedHashMap<>();
+        stored.list().forEach(group -> all.put(group.getName(), group));
+        GatewayMembers known = gateway;
+        if (known != null) {
+            known.groups().stream()
+                    .filter(isInShard)
+                    .forEach(name -> all.put(
+                            name,
+                            with(
+                                    all.getOrDefault(name, unstored(name)),
+                                    members(name).keySet())));
+        }
+        return all.values();
+    }
+
+    DescribeInShardResponse describe(ConsumerGroupViews stored, String name, MetadataImage image) {
+        Map<ConsumerGroupMember, List<TopicPartition>> members = members(name);
+        if (members.isEmpty()) {
+            return stored.describe(name);
+        }
+        DescribeInShardResponse.Builder known = stored.exists(name)
+                ? stored.describe(name).toBuilder()
+                : DescribeInShardResponse.newBuilder()
+                        .setDescription(
+                                DescribeConsumerGroupResponse.newBuilder().setGroup(unstored(name)));
+        ConsumerGroup group = with(known.getDescription().getGroup(), members.keySet());
+        known.getDescriptionBuilder().setGroup(group).addAllMembers(members.keySet());
+        Map<TopicPartition, String> owners = new HashMap<>();
+        members.forEach((member, owned) -> owned.forEach(partition -> owners.put(partition, member.getMemberId())));
+        for (int i = 0; i < known.getOthersCount(); i++) {
+            TopicRow topic = image.topic(known.getOthers(i).getTopicId());
+            if (topic != null) {
+                TopicPartition partition = TopicPartition.newBuilder()
+                        .setTopic(topic.getName())
+                        .setPartition(known.getOthers(i).getPartition())
+                        .build();
+                known.getOtherOwnersBuilder(i).setMemberId(owners.getOrDefault(partition, ""));
+            }
+        }
+        return known.build();
+    }
+
+    private static ConsumerGroup unstored(String name) {
+        return ConsumerGroup.newBuilder()
+                .setName(name)
+                .setConfig(ConsumerGroupRequests.complete(ConsumerGroupConfig.getDefaultInstance()))
+                .setCreated(Headers.timestamp(WallClock.millis()))
+                .build();
+    }
+
+    private static ConsumerGroup with(ConsumerGroup group, Set<ConsumerGroupMember> members) {
+        Set<String> topics = new TreeSet<>(group.getTopicsList());
+        members.forEach(member -> topics.addAll(member.getTopicsList()));
+        return group.toBuilder()
+                .clearTopics()
+                .addAllTopics(topics)
+                .setMembers(group.getMembers() + members.size())
+                .build();
     }
 }

@@ -28,15 +28,16 @@ final class ShardLeaders {
         this.forwarder = forwarder;
     }
 
-    CompletableFuture<ListShardResponse> list(RequestContext context, GroupId shard) {
+    CompletableFuture<ListShardResponse> list(RequestContext context, GroupId shard, boolean withOutsideMembers) {
         ListShardRequest request = ListShardRequest.newBuilder()
                 .setTopicId(shard.topicId())
                 .setShard(shard.partition())
+                .setWithOutsideMembers(withOutsideMembers)
                 .build();
         return forwarder.read(
                 context,
                 shard,
-                () -> local.list(context, request),
+                () -> local.list(context, request, shards),
                 node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).listShard(request),
                 ListShardResponse.getDefaultInstance());
     }
@@ -56,13 +57,20 @@ final class ShardLeaders {
     }
 
     CompletableFuture<DescribeInShardResponse> describe(RequestContext context, String name) {
+        return describe(context, name, false);
+    }
+
+    CompletableFuture<DescribeInShardResponse> describe(
+            RequestContext context, String name, boolean withOutsideMembers) {
         GroupId shard = shards.of(name);
-        DescribeInShardRequest request =
-                DescribeInShardRequest.newBuilder().setName(name).build();
+        DescribeInShardRequest request = DescribeInShardRequest.newBuilder()
+                .setName(name)
+                .setWithOutsideMembers(withOutsideMembers)
+                .build();
         return forwarder.run(
                 context,
                 shard,
-                () -> local.describe(context, shard, name),
+                () -> local.describe(context, shard, request),
                 node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).describeInShard(request));
     }
 

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.ConnectionMemory.Account;
 import io.holdfast.node.request.InboundMemory;
@@ -40,6 +41,7 @@ public final class ClientSocket {
     private final UserConnections.Connection counted;
     private final InboundMemory memory;
     private final Account account;
+    private final ClientConnection client;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile String address = "";
 
@@ -51,6 +53,7 @@ public final class ClientSocket {
         int port = channel.localAddress() instanceof InetSocketAddress own ? own.getPort() : 0;
         this.recipient = responses.recipient(() -> port + "/" + lastUser().name());
         this.memory = memory;
+        this.client = ClientConnection.of(channel);
         this.account = BoundedServerChannel.accountOf(channel);
         channel.closeFuture().addListener(done -> {
             counted.closed();
@@ -60,6 +63,30 @@ public final class ClientSocket {
 
     public Channel channel() {
         return channel;
+    }
+
+    /** Tells operators what the client says about itself. An empty text changes nothing. */
+    public void identify(String name, String library) {
+        client.setName(name);
+        client.setLibrary(library);
+    }
+
+    /** For a port that serves several protocols. */
+    public void setProtocol(String protocol) {
+        client.setProtocol(protocol);
+    }
+
+    /** A gateway counts its messages. Those of calls of the API count by themselves. */
+    public void countPublished(long messages) {
+        client.countPublished(messages);
+    }
+
+    public void countDelivered(long messages) {
+        client.countDelivered(messages);
+    }
+
+    ClientConnection client() {
+        return client;
     }
 
     /** The memory of the response to one request. The caller closes it. */
@@ -117,13 +144,14 @@ public final class ClientSocket {
 
     RequestContext context(Caller caller, boolean isCounted) {
         long deadline = System.nanoTime() + RequestContext.DEADLINE_DEFAULT.toNanos();
-        return new RequestContext(caller, address(), deadline, false, isCounted, closed, account);
+        return new RequestContext(caller, address(), deadline, false, isCounted, closed, account, client);
     }
 
     /** @throws Refusal QUOTA_EXCEEDED if the node or the user has too many connections */
     void usedBy(Principal user) {
         account.admit(user);
         counted.usedBy(user);
+        client.setUser(user.name());
     }
 
     /** Whose credentials arrived last. */

@@ -77,6 +77,9 @@ public final class CommandConnection {
         /** The client has not logged in in time. The protocol calls {@link CommandConnection#close}. */
         void loginTimedOut();
 
+        /** Tells the client, if the protocol has a message for that. The connection closes a moment later in any case. */
+        default void closedByOperator(String reason) {}
+
         void closed();
     }
 
@@ -107,6 +110,7 @@ public final class CommandConnection {
         this.output = new OutgoingBytes(channel, webSocket, backlogs, sockets, () -> execute(frames::resume));
         this.consumers = consumers.open(socket, output);
         this.protocol = gateway.connected(this);
+        socket.client().servedByGateway(reason -> execute(() -> protocol.closedByOperator(reason)));
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_IN_A_ROW));
         if (webSocket != null) {
             channel.pipeline().addLast(webSocket);

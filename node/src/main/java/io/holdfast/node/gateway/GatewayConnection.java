@@ -97,6 +97,7 @@ public final class GatewayConnection {
         Events events = new Events();
         this.frames = new IncomingFrames(socket, events);
         this.protocol = gateway.connected(this);
+        socket.client().servedByGateway(null);
         channel.pipeline().addLast(frames, events);
     }
 

@@ -26,6 +26,16 @@ public record GatewayMetrics(
                 registry.counter(prefix + "errors"));
     }
 
+    public void published(CommandConnection from) {
+        messagesIn.inc();
+        from.socket().countPublished(1);
+    }
+
+    public void delivered(CommandConnection to, int messages) {
+        messagesOut.inc(messages);
+        to.socket().countDelivered(messages);
+    }
+
     private static Counter gauge(MetricRegistry registry, String name) {
         Counter value = new Counter();
         registry.register(name, (Gauge<Long>) value::getCount);

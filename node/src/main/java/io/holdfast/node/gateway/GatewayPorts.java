@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.ResponseBudget;
@@ -22,17 +23,19 @@ public record GatewayPorts(
         NodeConfig config,
         @Nullable SslContext tls,
         UserConnections users,
+        ConnectionRegistry registry,
         InboundMemory memory,
         ResponseBudget responses) {
     /**
      * Starts to listen.
      *
-     * @param protocol names the threads
+     * @param protocol names the threads and the connections
      * @param setting names the port in error messages
      * @param handlers adds the handlers of the protocol to a new connection
      */
     public GatewayPort open(String protocol, int port, Setting setting, Consumer<ClientSocket> handlers)
             throws IOException {
+        registry.addProtocol(protocol);
         return new GatewayPort(
                 protocol,
                 config,
@@ -40,11 +43,12 @@ public record GatewayPorts(
                 setting,
                 tls,
                 memory.connections(),
-                channel -> handlers.accept(socket(channel)));
+                channel -> handlers.accept(socket(channel, protocol)));
     }
 
     /** Call it once for each connection. */
-    public ClientSocket socket(Channel channel) {
+    public ClientSocket socket(Channel channel, String protocol) {
+        registry.add(channel, protocol);
         return new ClientSocket(channel, users, memory, responses);
     }
 }

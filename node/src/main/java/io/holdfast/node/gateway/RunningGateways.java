@@ -6,7 +6,9 @@ import io.holdfast.node.security.UserRates;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ public final class RunningGateways implements Closeable {
     private final GatewayPorts ports;
     private final SocketMemory sockets;
     private final ConsumerConnections consumers;
-    private final List<Gateway> gateways = new ArrayList<>();
+    private final Map<String, Gateway> gateways = new LinkedHashMap<>();
     private final List<GatewayPort> open = new ArrayList<>();
 
     public RunningGateways(
@@ -43,7 +45,7 @@ public final class RunningGateways implements Closeable {
         int port = ports.config().gatewayPort(name);
         if (port > 0) {
             Gateway gateway = start.get();
-            gateways.add(gateway);
+            gateways.put(name, gateway);
             open.add(ports.open(name, port, setting, socket -> serve(gateway, socket)));
         }
     }
@@ -72,24 +74,26 @@ public final class RunningGateways implements Closeable {
     /** Those that the HTTP port serves too. */
     public List<WebSocketGateway> webSockets() {
         List<WebSocketGateway> served = new ArrayList<>();
-        for (Gateway gateway : gateways) {
+        gateways.forEach((name, gateway) -> {
             if (gateway instanceof CommandGateway commands && commands.webSocket() != null) {
                 WebSocketBinding use = Objects.requireNonNull(commands.webSocket());
-                served.add(new WebSocketGateway(
-                        use, socket -> connect(commands, socket, use).open()));
+                served.add(new WebSocketGateway(use, socket -> {
+                    socket.setProtocol(name);
+                    connect(commands, socket, use).open();
+                }));
             }
-        }
+        });
         return served;
     }
 
     /** See {@link Gateway#drain}. */
     public void drain() {
-        gateways.forEach(Gateway::drain);
+        gateways.values().forEach(Gateway::drain);
     }
 
     @Override
     public void close() {
         open.forEach(GatewayPort::close);
-        gateways.forEach(Gateway::close);
+        gateways.values().forEach(Gateway::close);
     }
 }

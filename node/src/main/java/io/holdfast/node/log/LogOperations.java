@@ -153,6 +153,9 @@ public final class LogOperations {
                 : asked;
         reads.checkFilters(request);
         GroupId group = node.state().group(request.getPartition());
+        if (context.client().callsApi()) {
+            context.client().consumers().read(request.getPartition().getTopic());
+        }
         CompletableFuture<ReadResponse> read = onReplica(
                 context,
                 group,

@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.connection.ClientConsumer;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
@@ -13,6 +14,8 @@ import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.ReadMemory;
+import io.holdfast.v1.ConsumerKind;
+import io.holdfast.v1.ConsumerStatus;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
@@ -49,6 +52,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private final AtomicBoolean stepQueued = new AtomicBoolean();
     private final AtomicBoolean waiting = new AtomicBoolean();
 
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean closed;
     private volatile @Nullable Open open;
     private volatile boolean opening;
@@ -115,6 +119,16 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         GroupId group = node.state().group(request.getPartition());
         PartitionReplica replica =
                 context.acceptsAnyReplica() ? AnyReplica.local(node.state(), group) : reads.replica(group);
+        ClientConsumer listed = context.client()
+                .consumers()
+                .add(
+                        ConsumerStatus.newBuilder()
+                                .setKind(ConsumerKind.CONSUMER_KIND_READER)
+                                .setTopic(request.getPartition().getTopic())
+                                .setName("partition " + group.partition())
+                                .build(),
+                        null);
+        ended.thenRun(listed::cancel);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_TIMEOUT_SECONDS);
         reads.fresh(replica, request.getConsistency(), deadline).whenComplete((ok, failure) -> {
             if (failure != null) {
@@ -328,6 +342,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
             closed = true;
             stopWaiting.run();
             node.metrics().readStreams.dec();
+            ended.complete(null);
         }
     }
 }

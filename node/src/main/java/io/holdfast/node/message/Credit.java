@@ -23,6 +23,10 @@ public final class Credit {
         this.limit = limit;
     }
 
+    public synchronized int limit() {
+        return limit.getAsInt();
+    }
+
     /** A lower limit takes no message away. 0 stops the deliveries. */
     public void limit(int messages) {
         List<Runnable> woken;

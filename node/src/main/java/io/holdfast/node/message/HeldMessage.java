@@ -1,5 +1,6 @@
 package io.holdfast.node.message;
 
+import io.holdfast.node.connection.HeldRecords;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,6 +12,10 @@ public interface HeldMessage {
 
     /** The gateway has encoded the message, and does not call {@link #message} again. A slow client then keeps no second copy on the heap. */
     default void passedOn() {}
+
+    default HeldRecords.Place place() {
+        return HeldRecords.Place.NONE;
+    }
 
     /** How often the queue has given it out, this time included. */
     int deliveryCount();

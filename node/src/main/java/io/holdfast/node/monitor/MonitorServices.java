@@ -1,7 +1,9 @@
 package io.holdfast.node.monitor;
 
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.ClusterClients;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
@@ -29,6 +31,7 @@ public final class MonitorServices implements AutoCloseable {
     private final GroupFigures groups;
     private final MetricHistory history;
     private final RepeatedTask measuring;
+    private final RepeatedTask sampling;
 
     public MonitorServices(NodeContext node, GroupFigures groups) {
         this.node = node;
@@ -36,6 +39,9 @@ public final class MonitorServices implements AutoCloseable {
         history = new MetricHistory(node.metrics().registry(), System::nanoTime);
         measuring =
                 new RepeatedTask(() -> history.measure(WallClock.millis()), MEASURE_MS, node.executor(), node.timer());
+        sampling =
+                new RepeatedTask(node.clients()::sample, ConnectionRegistry.SAMPLE_MS, node.executor(), node.timer());
+        node.api().add(new ClusterClients(node).service());
         node.api()
                 .add(ApiService.of(MetricServiceGrpc.getServiceDescriptor())
                         .unary(MetricServiceGrpc.getGetMetricHistoryMethod(), this::getMetricHistory)
@@ -103,5 +109,6 @@ public final class MonitorServices implements AutoCloseable {
     @Override
     public void close() {
         measuring.close();
+        sampling.close();
     }
 }

@@ -102,6 +102,9 @@ final class PeekedPages {
         if (peeked.remainingMs() > 0) {
             queued.setRemaining(Durations.fromMillis(peeked.remainingMs()));
         }
+        if (peeked.heldMs() > 0) {
+            queued.setHeldFor(Durations.fromMillis(peeked.heldMs()));
+        }
         if (peeked.lastFailureMs() > 0) {
             queued.setLastFailureTime(Headers.timestamp(peeked.lastFailureMs()));
         }

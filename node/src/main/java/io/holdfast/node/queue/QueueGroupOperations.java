@@ -13,6 +13,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.DisplayNames;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
@@ -65,6 +66,7 @@ public final class QueueGroupOperations {
     private final GroupSeeks seeks;
     private final ParkedRecords parked;
     private final PeekedPages peeked;
+    private final RecordHolders holders;
     private final GroupPurges purges;
     private final Redrive redrive;
     private final KeptLetters keptLetters;
@@ -84,6 +86,7 @@ public final class QueueGroupOperations {
         this.seeks = new GroupSeeks(state, local, forwarder);
         this.parked = new ParkedRecords(state, local, forwarder);
         this.peeked = new PeekedPages(state, local, forwarder);
+        this.holders = new RecordHolders(node);
         this.purges = new GroupPurges(state, local, forwarder);
     }
 
@@ -157,7 +160,7 @@ public final class QueueGroupOperations {
                 : state.image().groups().of(state.topic(request.getTopic()).getName());
         List<QueueGroup> groupsByKey = found.stream()
                 .filter(group -> access.maySeeGroup(context.principal(), group.getTopic(), group.getName()))
-                .map(QueueGroupOperations::toApi)
+                .map(this::named)
                 .sorted(Comparator.comparing(QueueGroupOperations::pageKey))
                 .toList();
         Page<QueueGroup> page =
@@ -172,6 +175,12 @@ public final class QueueGroupOperations {
     /** A key that sorts groups by topic and name. Names contain no character that sorts before the space. */
     private static String pageKey(QueueGroup group) {
         return group.getTopic() + " " + group.getName();
+    }
+
+    private QueueGroup named(GroupRow group) {
+        return toApi(group).toBuilder()
+                .setDisplayName(DisplayNames.of(state.image(), group))
+                .build();
     }
 
     private CompletableFuture<DescribeQueueGroupResponse> describeQueueGroup(
@@ -202,7 +211,7 @@ public final class QueueGroupOperations {
                 .thenCompose(partitions -> keptLetters.without(context, group, partitions))
                 .thenApply(partitions -> DescribeQueueGroupResponse.newBuilder()
                         .setHeader(headers.header())
-                        .setGroup(toApi(group))
+                        .setGroup(named(group))
                         .addAllPartitions(partitions)
                         .build());
     }
@@ -240,6 +249,7 @@ public final class QueueGroupOperations {
                                         answer.getTransactionalId())
                         ? answer
                         : TransactionHolds.withoutId(answer))
+                .thenCompose(answer -> holders.addTo(context, group, ask, answer))
                 .thenApply(
                         answer -> answer.toBuilder().setHeader(headers.header()).build());
     }
@@ -260,7 +270,9 @@ public final class QueueGroupOperations {
 
     private CompletableFuture<PeekQueueGroupResponse> peekQueueGroup(
             RequestContext context, PeekQueueGroupRequest request) {
-        return peeked.page(context, groups.get(request.getTopic(), request.getName()), request)
+        GroupRow group = groups.get(request.getTopic(), request.getName());
+        return peeked.page(context, group, request)
+                .thenCompose(page -> holders.addTo(context, group, page))
                 .thenApply(page -> page.setHeader(headers.header()).build());
     }
 

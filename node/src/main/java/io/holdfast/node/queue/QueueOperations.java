@@ -4,18 +4,24 @@ import com.google.common.primitives.UnsignedInts;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.connection.ClientConsumer;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Bounds;
+import io.holdfast.node.request.DisplayNames;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseSize;
 import io.holdfast.node.request.ResponseStream;
+import io.holdfast.v1.ConsumerKind;
+import io.holdfast.v1.ConsumerStatus;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
@@ -104,7 +110,33 @@ public final class QueueOperations implements ReceiveCall.Queues {
         long waitNanos = TimeUnit.MILLISECONDS.toNanos(Durations.toMillis(request.getWait()));
         long latest = context.callerDeadlineNanos() - TimeUnit.MILLISECONDS.toNanos(EARLY_MS);
         long until = Math.min(System.nanoTime() + waitNanos, latest);
-        return groups.of(context, request).thenCompose(group -> poll(context, request, group, until, 0));
+        return groups.of(context, request).thenCompose(group -> {
+            ClientConnection client = context.client();
+            ClientConsumer listed =
+                    client.consumers().polled(describe(group, request), () -> client.callsApi() ? null : newLeases());
+            return poll(context, request, group, until, 0).thenApply(response -> {
+                if (listed != null && listed.held() instanceof ClientLeases leases) {
+                    leases.dropExpired();
+                    leases.add(response, ByteString.EMPTY);
+                }
+                return response;
+            });
+        });
+    }
+
+    @Override
+    public ClientLeases newLeases() {
+        return new ClientLeases(node.memory().share(MemoryUse.UNSETTLED), System::nanoTime);
+    }
+
+    @Override
+    public ConsumerStatus.Builder describe(GroupRow group, PollRequest request) {
+        return ConsumerStatus.newBuilder()
+                .setKind(ConsumerKind.CONSUMER_KIND_QUEUE)
+                .setName(request.getMember())
+                .setTopic(group.getTopic())
+                .setGroup(group.getName())
+                .setQueue(DisplayNames.of(node.state().image(), group));
     }
 
     @Override
@@ -219,7 +251,18 @@ public final class QueueOperations implements ReceiveCall.Queues {
     }
 
     private CompletableFuture<SettleResponse> settle(RequestContext context, SettleRequest request) {
-        return settle(context, groups.get(request.getTopic(), request.getGroup()), request);
+        GroupRow group = groups.get(request.getTopic(), request.getGroup());
+        CompletableFuture<SettleResponse> response = settle(context, group, request);
+        if (!context.client().callsApi()) {
+            for (ClientConsumer consumer : context.client().consumers().all()) {
+                if (consumer.identity().getTopic().equals(group.getTopic())
+                        && consumer.held() instanceof ClientLeases leases) {
+                    leases.settled(
+                            request.getSettlementsList(), group.getConfig().getLease());
+                }
+            }
+        }
+        return response;
     }
 
     /** Validates and writes settlements. Each has its own result. */

@@ -3,11 +3,13 @@ package io.holdfast.node.queue;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.node.connection.ClientConsumer;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.response.ReadAllowance;
+import io.holdfast.v1.ConsumerStatus;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PollRequest;
@@ -58,6 +60,11 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
 
         /** An empty response, for times without records. */
         PollResponse signOfLife();
+
+        ClientLeases newLeases();
+
+        /** The member, as operators see it. */
+        ConsumerStatus.Builder describe(GroupRow group, PollRequest request);
     }
 
     private final RequestContext context;
@@ -70,6 +77,7 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
     private @Nullable GroupRow group;
     private final ReceiveCredit credit = new ReceiveCredit();
     private final LoneDelivery lone = new LoneDelivery();
+    private final ClientLeases leases;
     private @Nullable LeaseWindow window;
     private boolean polling;
     private boolean speaksLater;
@@ -89,6 +97,7 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
         this.queues = queues;
         this.executor = executor;
         this.timer = timer;
+        leases = queues.newLeases();
         to.requestManually();
         to.request(1);
         to.onReady(this::pollIfMay);
@@ -134,7 +143,7 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
         } else if (window != null || (request.hasWindow() && !credit.isSpent())) {
             throw Refusal.invalid("send either credit or one window");
         } else if (request.hasWindow()) {
-            window = new LeaseWindow(queues.registerWindow(this), request.getWindow(), credit, System.nanoTime());
+            window = new LeaseWindow(queues.registerWindow(this), request.getWindow(), credit, leases);
         } else {
             credit.add(request.getCredit());
         }
@@ -146,10 +155,7 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
             if (window == null || group == null || group.getGroupId() != groupId) {
                 return;
             }
-            long now = System.nanoTime();
-            for (Settlement settlement : settlements) {
-                window.settled(settlement, now);
-            }
+            leases.settled(settlements, group.getConfig().getLease());
         }
         freeIfSettled(settlements);
         pollIfMay();
@@ -171,8 +177,22 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
             synchronized (this) {
                 group = found;
             }
+            list(found, request);
             pollIfMay();
             to.request(1); // requests the next message only now, because settlements need the group
+        });
+    }
+
+    private void list(GroupRow of, PollRequest request) {
+        ClientConsumer listed =
+                context.client().consumers().add(queues.describe(of, request).build(), leases);
+        listed.onEviction(() -> {
+            finished.complete(null);
+            queues.release(of, leases.tokens());
+        });
+        closed.thenRun(() -> {
+            leases.unlisted();
+            listed.cancel();
         });
     }
 
@@ -184,9 +204,7 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
             if (finished.isDone() || polling || open == null || group == null) {
                 return;
             }
-            if (window != null) {
-                window.dropEnded(System.nanoTime());
-            }
+            leases.dropExpired();
             if (credit.isSpent()) {
                 speakLater();
                 return;
@@ -221,7 +239,10 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
             PollResponse shown;
             synchronized (this) {
                 credit.sent(response.getDeliveriesList());
-                shown = window == null ? response : window.hold(response, System.nanoTime());
+                if (window == null) {
+                    leases.add(response, ByteString.EMPTY);
+                }
+                shown = window == null ? response : window.hold(response);
                 polling = false;
                 lone.sent(shown.getDeliveriesList());
             }
@@ -289,6 +310,9 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
         CompletableFuture<SettleResponse> answer;
         try {
             answer = queues.settle(context, of, request);
+            synchronized (this) {
+                leases.settled(request.getSettlementsList(), of.getConfig().getLease());
+            }
         } catch (Refusal e) {
             answer = CompletableFuture.completedFuture(QueueOperations.refused(request, e));
         }

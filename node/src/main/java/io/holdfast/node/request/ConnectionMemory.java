@@ -43,6 +43,10 @@ public final class ConnectionMemory {
         this.held = new OwnedBytes(share);
     }
 
+    public MemoryShare share() {
+        return share;
+    }
+
     /** For connections that are no clients. */
     public static ConnectionMemory unlimited() {
         return new ConnectionMemory(MemoryShare.of(Long.MAX_VALUE));

@@ -216,6 +216,7 @@ public final class Errors {
                     ERROR_REASON_EXCHANGE_NOT_FOUND,
                     ERROR_REASON_QUEUE_NOT_FOUND,
                     ERROR_REASON_SESSION_NOT_FOUND,
+                    ERROR_REASON_CONNECTION_NOT_FOUND,
                     ERROR_REASON_SNAPSHOT_NOT_FOUND,
                     ERROR_REASON_SCHEDULE_NOT_FOUND,
                     ERROR_REASON_DEAD_LETTER_NOT_FOUND,

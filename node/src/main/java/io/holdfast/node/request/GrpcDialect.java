@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the clients of a gRPC service send credentials, and which errors they expect. Immutable.
  *
+ * @param protocol names the connections of these clients for operators
  * @param apiKeyHeader has an API key in a request without the header {@code authorization}; null if there is no such header
  * @param errors turns any failure into a status
  */
-public record GrpcDialect(@Nullable String apiKeyHeader, Function<Throwable, StatusRuntimeException> errors) {
+public record GrpcDialect(
+        String protocol, @Nullable String apiKeyHeader, Function<Throwable, StatusRuntimeException> errors) {
     /** Of Holdfast's own API. */
-    public static final GrpcDialect OWN = new GrpcDialect(null, Errors::status);
+    public static final GrpcDialect OWN = new GrpcDialect("grpc", null, Errors::status);
 
     /**
      * The credentials of a request, as an {@link Authenticator} takes them; null if it has none.

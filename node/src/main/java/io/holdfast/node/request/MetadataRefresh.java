@@ -11,7 +11,9 @@ import io.holdfast.v1.DescribeSnapshotRequest;
 import io.holdfast.v1.ExportSessionsRequest;
 import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.ListBacklogsRequest;
+import io.holdfast.v1.ListConnectionsRequest;
 import io.holdfast.v1.ListConsumerGroupsRequest;
+import io.holdfast.v1.ListConsumersRequest;
 import io.holdfast.v1.ListPermissionsRequest;
 import io.holdfast.v1.ListQueueGroupsRequest;
 import io.holdfast.v1.ListScheduledRequest;
@@ -61,6 +63,8 @@ public final class MetadataRefresh {
     /** Requests whose answers would leave out whatever a node that still loads its metadata does not know. */
     private static final Set<Class<?>> LISTS = Set.of(
             ListBacklogsRequest.class,
+            ListConnectionsRequest.class,
+            ListConsumersRequest.class,
             ListConsumerGroupsRequest.class,
             ListPermissionsRequest.class,
             ListQueueGroupsRequest.class,

@@ -2,6 +2,7 @@ package io.holdfast.node.request;
 
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import java.util.concurrent.Executor;
@@ -27,7 +28,8 @@ public record NodeContext(
         Executor executor,
         Executor streamReads,
         ScheduledExecutorService timer,
-        MemoryBudget memory) {
+        MemoryBudget memory,
+        ConnectionRegistry clients) {
 
     /** The context of a request that this node makes on its own behalf. */
     public RequestContext ownRequest() {

@@ -1,6 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.ErrorReason;
@@ -42,7 +43,12 @@ public record RequestContext(
      * @param connection counts what the request keeps in the heap while it is open, such as subscriptions
      */
     record Origin(
-            Caller caller, String from, boolean isForwarded, boolean isCounted, ConnectionMemory.Account connection) {}
+            Caller caller,
+            String from,
+            boolean isForwarded,
+            boolean isCounted,
+            ConnectionMemory.Account connection,
+            ClientConnection client) {}
 
     /** The context of a request that has not arrived on the connection of a client. */
     public RequestContext(
@@ -52,7 +58,15 @@ public record RequestContext(
             boolean isForwarded,
             boolean isCounted,
             CompletableFuture<Void> cancelled) {
-        this(caller, from, callerDeadlineNanos, isForwarded, isCounted, cancelled, ConnectionMemory.UNLIMITED);
+        this(
+                caller,
+                from,
+                callerDeadlineNanos,
+                isForwarded,
+                isCounted,
+                cancelled,
+                ConnectionMemory.UNLIMITED,
+                ClientConnection.NONE);
     }
 
     /** The context of a request that has just arrived. */
@@ -63,9 +77,10 @@ public record RequestContext(
             boolean isForwarded,
             boolean isCounted,
             CompletableFuture<Void> cancelled,
-            ConnectionMemory.Account connection) {
+            ConnectionMemory.Account connection,
+            ClientConnection client) {
         this(
-                new Origin(caller, from, isForwarded, isCounted, connection),
+                new Origin(caller, from, isForwarded, isCounted, connection, client),
                 callerDeadlineNanos,
                 cancelled,
                 List.of(),
@@ -102,6 +117,11 @@ public record RequestContext(
 
     public ConnectionMemory.Account connection() {
         return origin.connection;
+    }
+
+    /** Where operators see the sender and its consumers. */
+    public ClientConnection client() {
+        return origin.client;
     }
 
     public Principal principal() {

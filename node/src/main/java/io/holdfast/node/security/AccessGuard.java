@@ -92,7 +92,7 @@ public final class AccessGuard {
 
     private <Q, R> ApiService.Unary<Q, R> guarded(ApiService.Unary<Q, R> one) {
         AccessTable.Rule<Q> rule = table.rule(one.method());
-        Operation<Q, R> operation = one.operation();
+        Operation<Q, R> operation = MessageCounts.counting(one.operation());
         String call = one.method().getBareMethodName();
         boolean waits = waits(one.method());
         return new ApiService.Unary<>(one.method(), (context, request) -> {

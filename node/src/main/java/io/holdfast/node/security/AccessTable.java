@@ -18,6 +18,7 @@ import io.holdfast.v1.AddParticipantsRequest;
 import io.holdfast.v1.BackupCutServiceGrpc;
 import io.holdfast.v1.BackupServiceGrpc;
 import io.holdfast.v1.ClusterServiceGrpc;
+import io.holdfast.v1.ConnectionServiceGrpc;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
@@ -226,6 +227,11 @@ final class AccessTable {
         put(TransactionServiceGrpc.getExpireTransactionMethod(), producer(ACTION_ALTER, one -> one.getId()));
         put(TransactionServiceGrpc.getListTransactionsMethod(), showsOnlyWhatTheCallerMaySee());
         put(TransactionServiceGrpc.getDescribeTransactionMethod(), producer(ACTION_DESCRIBE, one -> one.getId()));
+
+        put(ConnectionServiceGrpc.getListConnectionsMethod(), cluster(ACTION_DESCRIBE));
+        put(ConnectionServiceGrpc.getDescribeConnectionMethod(), cluster(ACTION_DESCRIBE));
+        put(ConnectionServiceGrpc.getListConsumersMethod(), cluster(ACTION_DESCRIBE));
+        put(ConnectionServiceGrpc.getCloseConnectionMethod(), cluster(ACTION_OPERATE));
 
         put(SessionServiceGrpc.getListSessionsMethod(), cluster(ACTION_DESCRIBE));
         put(SessionServiceGrpc.getDescribeSessionMethod(), cluster(ACTION_DESCRIBE));

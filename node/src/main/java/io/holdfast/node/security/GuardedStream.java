@@ -72,6 +72,9 @@ final class GuardedStream<Q, R> implements ResponseStream<R>, OpenCall {
                     refuse(refusal);
                 }
                 if (start()) {
+                    if (context.client().callsApi()) {
+                        context.client().countPublished(MessageCounts.published(request));
+                    }
                     operation.receive(request);
                 }
             }
@@ -127,6 +130,9 @@ final class GuardedStream<Q, R> implements ResponseStream<R>, OpenCall {
     @Override
     public synchronized void send(R response) {
         if (!ended) {
+            if (context.client().callsApi()) {
+                context.client().countDelivered(MessageCounts.delivered(response));
+            }
             client.send(response);
         }
     }

@@ -7,6 +7,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Authenticator;
@@ -45,6 +46,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     private final FieldCheck fields = new FieldCheck();
     private final ClusterCheck cluster = new ClusterCheck();
     private final UserConnections connections = new UserConnections();
+    private final ConnectionRegistry registry;
     private final GrpcCalls clientCalls;
     private final GrpcCalls nodeCalls;
     private final BundleService bundles;
@@ -67,6 +69,8 @@ public final class ApiServer implements ApiRegistry, Closeable {
             InboundMemory memory,
             ResponseBudget responses)
             throws IOException {
+        registry = new ConnectionRegistry(config.nodeId(), memory.connections().share());
+        registry.addProtocol(GrpcDialect.OWN.protocol());
         clientCalls = new GrpcCalls(false, executor);
         nodeCalls = new GrpcCalls(true, executor);
         bundles = new BundleService(executor);
@@ -88,7 +92,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                             clientCalls.authenticated(health.getHealthService()),
                             clientCalls.authenticated(ProtoReflectionServiceV1.newInstance())),
                     new ServiceRegistry(foreignPackages),
-                    new ConnectionFilter(connections, forClients, responses),
+                    new ConnectionFilter(connections, registry, forClients, responses),
                     memory);
             nodes = new GrpcPort(
                     config,
@@ -151,6 +155,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
      * than the node, so unknown fields are ignored.
      */
     public void addForeign(ApiService service, GrpcDialect dialect) {
+        registry.addProtocol(dialect.protocol());
         clients.add(ElementCheck.on(clientCalls.bind(service, dialect), ElementCheck.FOREIGN_ELEMENTS_MAX));
     }
 
@@ -178,9 +183,9 @@ public final class ApiServer implements ApiRegistry, Closeable {
         names.forEach(name -> health.setStatus(name, status));
     }
 
-    /** Number of client connections. */
-    public int connections() {
-        return clients.connections();
+    /** The connections of clients. Other protocols add theirs. */
+    public ConnectionRegistry registry() {
+        return registry;
     }
 
     @Override

@@ -4,7 +4,10 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
+import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.ConnectionMemory.Account;
+import io.holdfast.node.request.GrpcDialect;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.request.UserConnections.Connection;
 import io.holdfast.node.response.ResponseBudget;
@@ -14,28 +17,37 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Tells {@link UserConnections} when gRPC clients connect and disconnect, and disregards invalid certificates. */
+/** Tells {@link UserConnections} and the registry when gRPC clients connect and disconnect, and disregards invalid certificates. */
 final class ConnectionFilter extends ServerTransportFilter {
     private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("connection");
     private static final Attributes.Key<ResponseRecipient> RECIPIENT = Attributes.Key.create("recipient");
 
     private static final Attributes.Key<Account> ACCOUNT = Attributes.Key.create("account");
 
+    private static final Attributes.Key<ClientConnection> CLIENT = Attributes.Key.create("client");
+
     private final UserConnections connections;
+    private final ConnectionRegistry registry;
     private final @Nullable SslContext port;
     private final ResponseBudget responses;
     /** gRPC shows only the addresses of a connection. */
-    private final Map<Addresses, Account> accounts = new ConcurrentHashMap<>();
+    private final Map<Addresses, Channel> channels = new ConcurrentHashMap<>();
 
     private record Addresses(
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
-    ConnectionFilter(UserConnections connections, @Nullable SslContext port, ResponseBudget responses) {
+    ConnectionFilter(
+            UserConnections connections,
+            ConnectionRegistry registry,
+            @Nullable SslContext port,
+            ResponseBudget responses) {
         this.port = port;
+        this.registry = registry;
         this.responses = responses;
         this.connections = connections;
     }
@@ -55,11 +67,15 @@ final class ConnectionFilter extends ServerTransportFilter {
         return call.getAttributes().get(ACCOUNT);
     }
 
+    static ClientConnection clientOf(ServerCall<?, ?> call) {
+        return Objects.requireNonNullElse(call.getAttributes().get(CLIENT), ClientConnection.NONE);
+    }
+
     void accepted(Channel channel) {
         Addresses addresses = new Addresses(channel.localAddress(), channel.remoteAddress());
-        Account account = BoundedServerChannel.accountOf(channel);
-        accounts.put(addresses, account);
-        channel.closeFuture().addListener(closed -> accounts.remove(addresses, account));
+        registry.add(channel, GrpcDialect.OWN.protocol());
+        channels.put(addresses, channel);
+        channel.closeFuture().addListener(closed -> channels.remove(addresses, channel));
     }
 
     @Override
@@ -72,10 +88,10 @@ final class ConnectionFilter extends ServerTransportFilter {
                         responses.recipient(
                                 () -> "grpc/" + connection.lastUser().name()));
 
-        Account account = accounts.get(new Addresses(
+        Channel channel = channels.get(new Addresses(
                 attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
-        if (account != null) {
-            ready.set(ACCOUNT, account);
+        if (channel != null) {
+            ready.set(ACCOUNT, BoundedServerChannel.accountOf(channel)).set(CLIENT, ClientConnection.of(channel));
         }
         SSLSession tls = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         if (tls != null && port != null && ResumedSessions.hasInvalidCertificate(port, tls)) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.server;
 
+import com.google.common.base.Strings;
 import com.google.common.net.InetAddresses;
 import io.grpc.BindableService;
 import io.grpc.Context;
@@ -18,6 +19,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Authenticator;
@@ -46,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 final class GrpcCalls {
     /** Far in the future, but small enough that comparisons with {@link System#nanoTime} do not overflow. */
     private static final long NO_DEADLINE_NANOS = Long.MAX_VALUE / 4;
+
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
     private final boolean areForwarded;
     private final Executor executor;
@@ -161,9 +166,26 @@ final class GrpcCalls {
                         forwardedFor != null,
                         false,
                         new CompletableFuture<>(),
-                        Objects.requireNonNullElse(ConnectionFilter.accountOf(call), ConnectionMemory.UNLIMITED))
+                        Objects.requireNonNullElse(ConnectionFilter.accountOf(call), ConnectionMemory.UNLIMITED),
+                        identify(call, headers, caller, dialect))
                 .withAllowance(recipient == null ? Forwarder.grantOf(headers) : new ResponseSlot(recipient, 1))
                 .withAnyReplica(AnyReplica.isAccepted(call.getMethodDescriptor(), headers));
+    }
+
+    private static ClientConnection identify(
+            ServerCall<?, ?> call, Metadata headers, Caller caller, GrpcDialect dialect) {
+        ClientConnection client = ConnectionFilter.clientOf(call);
+        client.setProtocol(dialect.protocol());
+        client.setUser(caller.principal().name());
+        if (client != ClientConnection.NONE && client.identity().getLibrary().isEmpty()) {
+            // gRPC adds its own version to the name that a program has chosen. Google's libraries choose their own
+            // name.
+            String agent = Strings.nullToEmpty(headers.get(USER_AGENT));
+            int library = dialect.equals(GrpcDialect.OWN) ? Math.max(0, agent.lastIndexOf(" grpc-")) : 0;
+            client.setName(agent.substring(0, library));
+            client.setLibrary(agent.substring(library));
+        }
+        return client;
     }
 
     /** Of the caller; empty if it is not known. */

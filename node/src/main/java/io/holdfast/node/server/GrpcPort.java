@@ -33,7 +33,7 @@ final class GrpcPort implements Closeable {
     private static final int CONNECTION_BYTES = 8 << 10;
 
     private final ServiceRegistry services;
-    private final ConnectionMemory.Port counted;
+
     private final Set<String> onEventLoops = ConcurrentHashMap.newKeySet();
     private final OptionalHttp1 http1;
     private final Server server;
@@ -61,7 +61,7 @@ final class GrpcPort implements Closeable {
             @Nullable InboundMemory memory)
             throws IOException {
         this.services = services;
-        counted = (memory == null ? ConnectionMemory.unlimited() : memory.connections())
+        ConnectionMemory.Port counted = (memory == null ? ConnectionMemory.unlimited() : memory.connections())
                 .port(port, config.limits().connectionsMax(), CONNECTION_BYTES, tls != null);
         int requestBytesMax =
                 Math.max(config.limits().batchBytesMax() * 2, config.limits().topicBatchBytesMax())
@@ -144,10 +144,6 @@ final class GrpcPort implements Closeable {
     /** Called when all services have been added. */
     void started() {
         services.started();
-    }
-
-    int connections() {
-        return counted.connections();
     }
 
     @Override

@@ -70,7 +70,8 @@ public final class EmbeddedGateways {
                 threads,
                 threads,
                 threads,
-                TestMemory.ofDefaultNode());
+                TestMemory.ofDefaultNode(),
+                null);
     }
 
     /**
@@ -93,7 +94,8 @@ public final class EmbeddedGateways {
                 Runnable::run,
                 Runnable::run,
                 timer,
-                TestMemory.ofDefaultNode());
+                TestMemory.ofDefaultNode(),
+                null);
         router = LiveRouter.of(node, new LiveBus(config.live(), TestMemory.ofDefaultNode(), registry), guard.rates());
         return new GatewayContext(node, new GatewayOperations(guard), router);
     }

@@ -4,18 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.Settlement;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class LeaseWindowTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final ReceiveCredit credit = new ReceiveCredit();
+    private final AtomicLong nanos = new AtomicLong();
+    private final ClientLeases leases = new ClientLeases(MemoryShare.of(0), nanos::get);
 
     @Test
     void shouldFreeAPlaceOnceForEachRecord() {
@@ -24,11 +29,11 @@ class LeaseWindowTest {
         hold(window, "b");
         assertThat(free()).isZero();
 
-        window.settled(accept, 0);
-        window.settled(accept, 0);
+        settle(accept, 0);
+        settle(accept, 0);
         assertThat(free()).isEqualTo(1);
 
-        window.dropEnded(10 * SECOND);
+        dropExpiredAt(10 * SECOND);
         assertThat(free()).isEqualTo(2);
     }
 
@@ -36,16 +41,16 @@ class LeaseWindowTest {
     void shouldKeepARecordUntilItsExtendedLeaseEnds() {
         LeaseWindow window = window(1, 0);
 
-        window.settled(
+        settle(
                 hold(window, "a")
                         .setOutcome(Outcome.OUTCOME_EXTEND)
                         .setDelay(Durations.fromSeconds(30))
                         .build(),
                 5 * SECOND);
 
-        window.dropEnded(34 * SECOND);
+        dropExpiredAt(34 * SECOND);
         assertThat(free()).isZero();
-        window.dropEnded(35 * SECOND);
+        dropExpiredAt(35 * SECOND);
         assertThat(free()).isEqualTo(1);
     }
 
@@ -55,7 +60,7 @@ class LeaseWindowTest {
         Settlement retry = hold(window, "a").setOutcome(Outcome.OUTCOME_RETRY).build();
         assertThat(credit.isSpent()).isTrue();
 
-        window.settled(retry, 0);
+        settle(retry, 0);
 
         assertThat(credit.next(PollRequest.getDefaultInstance()).getBytesMax()).isEqualTo(3);
     }
@@ -65,7 +70,7 @@ class LeaseWindowTest {
                 ByteString.copyFromUtf8("mark"),
                 Credit.newBuilder().setRecords(records).setBytes(bytes).build(),
                 credit,
-                0);
+                leases);
     }
 
     /** Sends a record at the time 0, with a lease of 10 s. */
@@ -77,10 +82,20 @@ class LeaseWindowTest {
                 .build();
         credit.sent(leased.getDeliveriesList());
         return Settlement.newBuilder()
-                .setLeaseToken(window.hold(leased, 0).getDeliveries(0).getLeaseToken());
+                .setLeaseToken(window.hold(leased).getDeliveries(0).getLeaseToken());
     }
 
     private int free() {
         return credit.next(PollRequest.getDefaultInstance()).getRecordsMax();
+    }
+
+    private void settle(Settlement settlement, long at) {
+        nanos.set(at);
+        leases.settled(List.of(settlement), Durations.ZERO);
+    }
+
+    private void dropExpiredAt(long at) {
+        nanos.set(at);
+        leases.dropExpired();
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ConsumerStatus;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ErrorReason;
@@ -151,6 +153,16 @@ class ReceiveCallTest {
         @Override
         public void release(GroupRow group, List<Delivery> deliveries) {
             released.addAll(deliveries);
+        }
+
+        @Override
+        public ClientLeases newLeases() {
+            return new ClientLeases(MemoryShare.of(1 << 20), System::nanoTime);
+        }
+
+        @Override
+        public ConsumerStatus.Builder describe(GroupRow group, PollRequest request) {
+            return ConsumerStatus.newBuilder();
         }
 
         @Override

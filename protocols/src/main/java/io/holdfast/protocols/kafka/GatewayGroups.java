@@ -3,6 +3,7 @@ package io.holdfast.protocols.kafka;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.consumer.GatewayMembers;
 import io.holdfast.node.consumer.GatewaySubscription;
 import io.holdfast.node.consumer.GroupAccess;
 import io.holdfast.node.gateway.Catalog;
@@ -83,13 +84,21 @@ public final class GatewayGroups {
      * @param hasMembers whether a group has such members. Must not block
      * @param subscriptions those of all such members. Must not block
      */
-    public void setOutsideMembers(Predicate<String> hasMembers, Supplier<List<Interest>> subscriptions) {
+    public void setOutsideMembers(Members members, Supplier<List<Interest>> subscriptions) {
         services.coordinated()
                 .setOutsideMembers(
-                        hasMembers,
+                        members,
                         () -> GrpcFutures.all(subscriptions.get().stream()
                                 .map(Interest::store)
                                 .toList()));
+    }
+
+    /** The members that the gateway keeps. */
+    public interface Members extends GatewayMembers {}
+
+    /** Shows operators the connection of such a member. If they close it, {@code leave} runs. */
+    public void heard(RequestContext context, String group, String member, Runnable leave) {
+        context.client().consumers().heartbeat(group, member, leave);
     }
 
     /** The subscription of such a member, after {@link #admit}. Store it before the member joins. */

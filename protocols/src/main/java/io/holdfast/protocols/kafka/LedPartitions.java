@@ -65,6 +65,7 @@ public final class LedPartitions {
     public LedTopic toRead(RequestContext context, String topic) {
         access.check(context, "Read", Need.topic(Action.ACTION_CONSUME, topic));
         TopicRow row = state.topic(topic);
+        context.client().consumers().read(topic);
         return new LedTopic(context, new TopicView(row, state), partition -> led(row, partition), reads.get());
     }
 

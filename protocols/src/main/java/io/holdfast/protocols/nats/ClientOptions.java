@@ -38,7 +38,7 @@ record ClientOptions(
     }
 
     /** @param authorization as in HTTP; null if the client has sent no credentials */
-    record Connect(ClientOptions options, @Nullable String authorization) {}
+    record Connect(ClientOptions options, @Nullable String authorization, String name, String library) {}
 
     /** @throws NatsProtocolError if the client asks for something impossible */
     static Connect parse(byte[] json) {
@@ -60,7 +60,11 @@ record ClientOptions(
                 wantsNoResponders,
                 protocol == 1,
                 hasHeaders ? values : HeaderSupport.NONE);
-        return new Connect(options, authorization(fields));
+        return new Connect(
+                options,
+                authorization(fields),
+                text(fields, "name"),
+                text(fields, "lang") + " " + text(fields, "version"));
     }
 
     private static JsonNode object(byte[] json) {

@@ -71,6 +71,13 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
         connection.every(PING_INTERVAL, this::checkAlive);
     }
 
+    /** Without an error, because clients do not connect again after one that they do not know. */
+    @Override
+    public void closedByOperator(String reason) {
+        connection.close();
+        endSession();
+    }
+
     @Override
     public int read(ByteBuf arrived) {
         hasHeardClient = true;
@@ -93,6 +100,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
         ClientOptions.Connect connect = ClientOptions.parse(json);
         endSession();
         options = connect.options();
+        connection.socket().identify(connect.name(), connect.library());
         connection.logIn(connect.authorization(), refusal -> {
             if (refusal == null) {
                 session = new NatsSession(connection, options, router);

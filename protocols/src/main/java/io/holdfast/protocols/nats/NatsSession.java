@@ -54,6 +54,7 @@ final class NatsSession {
     }
 
     void publish(LiveMessage message) {
+        connection.socket().countPublished(1);
         if (hasUnreadReport && !output.hasManyAnswers()) {
             hasUnreadReport = false;
         }
@@ -189,7 +190,10 @@ final class NatsSession {
                 if (!output.message(frame.head(), sidBytes, frame.tail())) {
                     isSlow = true;
                     connection.execute(NatsSession.this::closeAsSlow);
-                } else if (++delivered == messagesMax) {
+                    return true;
+                }
+                connection.socket().countDelivered(1);
+                if (++delivered == messagesMax) {
                     connection.execute(() -> end(this));
                 }
                 return true;

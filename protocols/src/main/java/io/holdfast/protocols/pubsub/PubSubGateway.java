@@ -22,7 +22,7 @@ import java.util.Set;
 
 /** The services of Google Pub/Sub. They store nothing, so any node answers any request. gRPC itself answers UNIMPLEMENTED for IAM. */
 public final class PubSubGateway {
-    public static final GrpcDialect DIALECT = new GrpcDialect("x-goog-api-key", PubSubErrors::status);
+    public static final GrpcDialect DIALECT = new GrpcDialect("pubsub", "x-goog-api-key", PubSubErrors::status);
 
     private PubSubGateway() {}
 

@@ -90,7 +90,8 @@ class KafkaProduceAuditTest {
                 Runnable::run,
                 Runnable::run,
                 null,
-                TestMemory.ofDefaultNode());
+                TestMemory.ofDefaultNode(),
+                null);
         new KafkaProduce(new KafkaContext(
                         new GatewayContext(node, null, null), node, null, new BatchWriter(state, access, null)))
                 .produce(

@@ -139,6 +139,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         try {
             RequestHead found = RequestHead.of(request.method(), request.uri(), request.headers(), socket);
             head = found;
+            socket.identify("", found.header(HttpHeaderNames.USER_AGENT));
             Pages.Opened answering = GzipBody.decoding(found, pages.open(found), body, executor);
             if (HttpUtil.getContentLength(request, 0L) > answering.bodyBytesMax()) {
                 throw Problems.tooLarge(answering.bodyBytesMax());

@@ -27,6 +27,8 @@ import java.util.function.Supplier;
  */
 public final class HttpServer implements Closeable {
     /** Enough for the positions in all partitions that a client may follow, see {@link Positions}. */
+    private static final String PROTOCOL = "http";
+
     private static final int LINE_CHARACTERS_MAX = 8 << 10;
 
     private static final int HEADER_CHARACTERS_MAX = 32 << 10;
@@ -60,13 +62,13 @@ public final class HttpServer implements Closeable {
                         config.security().isEnforced(),
                         executor),
                 new StaticFiles());
-        port = ports.open("http", config.httpPort(), Setting.LISTEN_HTTP_PORT, socket -> connect(socket, pages));
+        port = ports.open(PROTOCOL, config.httpPort(), Setting.LISTEN_HTTP_PORT, socket -> connect(socket, pages));
     }
 
     /** Serves a new connection of the gRPC port, with the encryption and the limits of this port. On its event loop. */
     public void acceptFromGrpcPort(Channel channel) {
         port.adopt(channel);
-        connect(ports.socket(channel), new GrpcPortPages(pages));
+        connect(ports.socket(channel, PROTOCOL), new GrpcPortPages(pages));
     }
 
     private void connect(ClientSocket socket, Pages served) {

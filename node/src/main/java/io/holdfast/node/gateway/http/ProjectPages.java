@@ -61,6 +61,7 @@ final class ProjectPages implements Pages {
     @Override
     public Opened open(RequestHead head) {
         sites.check(head);
+        head.socket().setProtocol(dialect.protocol());
         String authorization = dialect.authorization(head.headers()::get);
         RequestContext context = head.socket()
                 .jsonResponse()

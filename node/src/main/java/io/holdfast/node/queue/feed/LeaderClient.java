@@ -35,7 +35,7 @@ final class LeaderClient {
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Feed feed;
-    private final int partition;
+    final int partition;
     private final FeedExecutor serial;
     private final FeedSettlements settlements;
     private final List<PendingGet> gets = new ArrayList<>();

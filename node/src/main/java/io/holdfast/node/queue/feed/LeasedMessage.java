@@ -3,6 +3,7 @@ package io.holdfast.node.queue.feed;
 import com.google.protobuf.util.Durations;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.TakenRecord;
+import io.holdfast.node.connection.HeldRecords;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
@@ -114,6 +115,11 @@ public final class LeasedMessage implements HeldMessage {
         boolean isFirst = countsContent;
         countsContent = false;
         return isFirst;
+    }
+
+    @Override
+    public HeldRecords.Place place() {
+        return new HeldRecords.Place(0, feed().groupId, leaderClient.partition, offset);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.holdfast.node.subject.live;
 
 import io.holdfast.subject.Subject;
+import io.holdfast.v1.SessionSubscription;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,11 @@ public interface LiveReceiver {
 
     /** Where the receiver's messages wait. If it is far behind, publishers pause, and a live group prefers its other members. */
     default @Nullable SubscriberBacklog backlog() {
+        return null;
+    }
+
+    /** The subscription as its client knows it; null if its filter and group say all. */
+    default @Nullable SessionSubscription describe() {
         return null;
     }
 

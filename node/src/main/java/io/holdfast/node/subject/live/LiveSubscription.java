@@ -1,7 +1,9 @@
 package io.holdfast.node.subject.live;
 
+import com.google.common.base.Strings;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.SessionSubscription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,18 @@ public final class LiveSubscription extends LiveTarget implements AutoCloseable 
         this.announced = announced;
         this.bus = bus;
         this.receiver = receiver;
+    }
+
+    public SessionSubscription describe() {
+        SessionSubscription own = receiver.describe();
+        String filter = filter().toString();
+        return own != null
+                ? own
+                : SessionSubscription.newBuilder()
+                        .setName(filter)
+                        .addFilters(filter)
+                        .setGroup(Strings.nullToEmpty(interest.group()))
+                        .build();
     }
 
     public SubjectFilter filter() {

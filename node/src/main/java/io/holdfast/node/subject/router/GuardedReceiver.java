@@ -7,6 +7,7 @@ import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.SessionSubscription;
 import org.jspecify.annotations.Nullable;
 
 /** Passes on the messages that a user may get: within the limit for consuming, and from a home by name only with its permission. */
@@ -53,5 +54,10 @@ final class GuardedReceiver implements LiveReceiver {
     @Override
     public @Nullable SubscriberBacklog backlog() {
         return receiver.backlog();
+    }
+
+    @Override
+    public @Nullable SessionSubscription describe() {
+        return receiver.describe();
     }
 }

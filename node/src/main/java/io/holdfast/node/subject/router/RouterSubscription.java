@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.subject.live.LiveSubscription;
 import io.holdfast.subject.SubjectFilter;
+import io.holdfast.v1.SessionSubscription;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,10 @@ public final class RouterSubscription implements AutoCloseable {
 
     public SubjectFilter filter() {
         return live.filter();
+    }
+
+    SessionSubscription describe() {
+        return live.describe();
     }
 
     void update(SessionAccess access) {

@@ -2,6 +2,7 @@ package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.Need;
@@ -41,6 +42,10 @@ final class SessionAccess {
 
     ConnectionMemory.Account connection() {
         return contexts.get().connection();
+    }
+
+    ClientConnection client() {
+        return contexts.get().client();
     }
 
     /** @throws Refusal if the caller may not publish to the subject, or to its home by name */

@@ -1,12 +1,15 @@
 package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.connection.SubscriptionList;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.LiveSubscription;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.SessionSubscription;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of one session. It ends those whose permission or login is gone. Any thread. */
-final class SessionSubscriptions implements OpenCall {
+final class SessionSubscriptions implements OpenCall, SubscriptionList {
     private final Router router;
     private final SessionAccess access;
     /** Guarded by this object, like all that follows. */
@@ -23,6 +26,7 @@ final class SessionSubscriptions implements OpenCall {
     /** Those that do not count for the limit of the connection. */
     private final Set<RouterSubscription> uncounted = new HashSet<>(0);
 
+    private ClientConnection client = ClientConnection.NONE;
     private boolean isClosed;
 
     SessionSubscriptions(Router router, SessionAccess access) {
@@ -83,7 +87,7 @@ final class SessionSubscriptions implements OpenCall {
 
     private synchronized void checkRoom() {
         int max = router.node.config().limits().subscriptionsMax();
-        if (open.size() - uncounted.size() >= max) {
+        if (count() >= max) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
                     "end other subscriptions, or raise limits.subscriptions: this connection has " + max);
@@ -98,6 +102,8 @@ final class SessionSubscriptions implements OpenCall {
                 uncounted.add(subscription);
             }
             router.node.access().openCalls().add(this);
+            client = access.client();
+            client.consumers().addSubscriptions(this);
         }
         return !isClosed;
     }
@@ -110,6 +116,20 @@ final class SessionSubscriptions implements OpenCall {
             access.connection().release(subscription.heapBytes);
         }
         return wasOpen;
+    }
+
+    @Override
+    public synchronized int count() {
+        return open.size() - uncounted.size();
+    }
+
+    @Override
+    public synchronized List<SessionSubscription> describe(int countMax) {
+        return open.stream()
+                .filter(one -> !uncounted.contains(one))
+                .limit(countMax)
+                .map(RouterSubscription::describe)
+                .toList();
     }
 
     @Override
@@ -142,6 +162,7 @@ final class SessionSubscriptions implements OpenCall {
         synchronized (this) {
             isClosed = true;
             router.node.access().openCalls().remove(this);
+            client.consumers().removeSubscriptions(this);
             all = List.copyOf(open);
         }
         all.forEach(RouterSubscription::close);

@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -105,11 +106,19 @@ final class KafkaConnection implements GatewayConnection.Protocol {
         KafkaRequest request = KafkaRequest.read(frame.bytes().nioBuffer());
         KafkaApi api = request.api();
         checkLoaded(api);
+        connection
+                .socket()
+                .identify(
+                        request.clientId(),
+                        request.body() instanceof ApiVersionsRequestData hello
+                                ? hello.clientSoftwareName() + " " + hello.clientSoftwareVersion()
+                                : "");
         if (BEFORE_LOGIN.contains(api)) {
             run(request, frame);
             return;
         }
         if (request.body() instanceof ProduceRequestData records) {
+            connection.socket().countPublished(KafkaTraffic.records(records));
             ByteBuf lent = frame.bytes().retain();
             frame.response().whenComplete((response, failure) -> lent.release());
             // Producers repeat their records after a connection has closed, except with acks=0.
@@ -153,6 +162,9 @@ final class KafkaConnection implements GatewayConnection.Protocol {
     private CompletableFuture<@Nullable ByteBuf> counted(KafkaRequest request, @Nullable ApiMessage body) {
         if (body == null) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (request.api().consumes()) {
+            connection.socket().countDelivered(KafkaTraffic.records(body));
         }
         ByteBuf response = request.response(body);
         return request.api().consumes()

@@ -1,10 +1,15 @@
 package io.holdfast.node.gateway.kafka;
 
+import io.holdfast.record.RecordBatch;
+import java.util.Objects;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Decides which of Kafka's responses count for the consume rate of a user. */
 final class KafkaTraffic {
@@ -12,22 +17,35 @@ final class KafkaTraffic {
 
     /** The size of the records in a response. */
     static int recordBytes(ApiMessage response) {
-        if (response instanceof FetchResponseData fetch) {
-            return fetch.responses().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .mapToInt(partition -> size(partition.records()))
-                    .sum();
-        }
-        if (response instanceof ShareFetchResponseData fetch) {
-            return fetch.responses().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .mapToInt(partition -> size(partition.records()))
-                    .sum();
-        }
-        return 0;
+        return sum(response, BaseRecords::sizeInBytes);
     }
 
-    private static int size(@Nullable BaseRecords records) {
-        return records == null ? 0 : records.sizeInBytes();
+    static int records(ApiMessage message) {
+        return sum(
+                message,
+                batches -> batches instanceof MemoryRecords memory ? RecordBatch.recordsIn(memory.buffer()) : 0);
+    }
+
+    private static int sum(ApiMessage message, ToIntFunction<BaseRecords> measure) {
+        return batches(message).filter(Objects::nonNull).mapToInt(measure).sum();
+    }
+
+    private static Stream<BaseRecords> batches(ApiMessage message) {
+        if (message instanceof ProduceRequestData produce) {
+            return produce.topicData().stream()
+                    .flatMap(topic -> topic.partitionData().stream())
+                    .map(partition -> partition.records());
+        }
+        if (message instanceof FetchResponseData fetch) {
+            return fetch.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .map(partition -> partition.records());
+        }
+        if (message instanceof ShareFetchResponseData fetch) {
+            return fetch.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .map(partition -> partition.records());
+        }
+        return Stream.empty();
     }
 }

@@ -59,6 +59,13 @@ final class MqttConnection implements CommandConnection.Protocol {
     }
 
     @Override
+    public void closedByOperator(String reason) {
+        if (context != null) {
+            context.end(ReasonCode.ADMINISTRATIVE_ACTION, reason);
+        }
+    }
+
+    @Override
     public int read(ByteBuf arrived) {
         isHeard = true;
         if (context != null && context.isEnding()) {
@@ -112,6 +119,9 @@ final class MqttConnection implements CommandConnection.Protocol {
     private void connect(ConnectPacket connect) {
         ReplyPackets agreed = new ReplyPackets(connect.version(), connect.packetBytesMax(), connect.wantsProblems());
         replies = agreed;
+        connection
+                .socket()
+                .identify(connect.request().clientId(), connect.request().protocol());
         if (connected(connect, agreed, false).length > connect.packetBytesMax()) {
             throw new MqttError(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "accept larger packets");
         }

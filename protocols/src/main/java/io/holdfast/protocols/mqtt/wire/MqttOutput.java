@@ -54,7 +54,7 @@ final class MqttOutput implements SessionListener {
             return false;
         }
         if (payload.length == 0 ? output.message(EMPTY, EMPTY, packet) : output.message(packet, EMPTY, payload)) {
-            metrics.messagesOut().inc();
+            metrics.delivered(connection, 1);
             return true;
         }
         return !output.hasEnded();
@@ -72,7 +72,7 @@ final class MqttOutput implements SessionListener {
         } else {
             output.delivery(packet, List.of(UnsafeByteOperations.unsafeWrap(payload)));
         }
-        metrics.messagesOut().inc();
+        metrics.delivered(connection, 1);
         return true;
     }
 

@@ -83,6 +83,13 @@ final class AmqpConnection implements CommandConnection.Protocol {
     }
 
     @Override
+    public void closedByOperator(String reason) {
+        if (state != State.BEFORE_HEADER) {
+            fail(new AmqpError(ReplyCode.CONNECTION_FORCED, reason));
+        }
+    }
+
+    @Override
     public int read(ByteBuf arrived) {
         silentHalfIntervals = 0;
         if (state == State.BEFORE_HEADER) {
@@ -160,6 +167,7 @@ final class AmqpConnection implements CommandConnection.Protocol {
 
     private void logIn(MethodFields.StartOk start) {
         client = AmqpHandshake.Client.of(start.properties());
+        AmqpHandshake.identify(connection.socket(), start.properties());
         Credentials credentials = Credentials.of(start.mechanism(), start.response());
         user = credentials.user();
         connection.logIn(credentials.authorization(), refusal -> {

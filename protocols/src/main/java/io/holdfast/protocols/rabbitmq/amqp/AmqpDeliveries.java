@@ -38,7 +38,7 @@ final class AmqpDeliveries {
             }
         }
         context.output().deliver(out);
-        context.metrics().messagesOut().inc(messages.size());
+        context.metrics().delivered(context.connection(), messages.size());
     }
 
     /** @param got null if the queue was empty */
@@ -59,7 +59,7 @@ final class AmqpDeliveries {
             context.output().send(number, out, message);
         }
         keep(held, message, noAck);
-        context.metrics().messagesOut().inc();
+        context.metrics().delivered(context.connection(), 1);
     }
 
     private AmqpFrameWriter envelope(AmqpFrameWriter out, HeldMessage held, BrokerMessage message) {

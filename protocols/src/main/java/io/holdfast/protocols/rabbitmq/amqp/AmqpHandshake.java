@@ -1,6 +1,7 @@
 package io.holdfast.protocols.rabbitmq.amqp;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.TypedValue;
@@ -121,6 +122,12 @@ final class AmqpHandshake {
             throw new AmqpError(ReplyCode.NOT_ALLOWED, "negotiated " + name + " = " + chosen + " is " + bound);
         }
         return chosen == 0 ? max : (int) chosen;
+    }
+
+    /** @param properties of the client */
+    static void identify(ClientSocket socket, Map<String, TypedValue> properties) {
+        socket.identify(
+                text(properties, "connection_name"), text(properties, "product") + " " + text(properties, "version"));
     }
 
     private static String text(Map<String, TypedValue> fields, String name) {

@@ -1,12 +1,16 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.message.ConsumerOptions;
+import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Binding;
+import io.holdfast.v1.ConsumerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +21,7 @@ import java.util.function.Consumer;
 final class ChannelConsumer implements MessageReceiver, QueueConsumer {
     private final SourceQueue source;
     private final HeldMessages held;
-    private final HeldMessages.Timeout timeout;
+    private final HeldMessages.Holder holder;
     private final MessageReceiver gateway;
     private final Consumer<ChannelConsumer> gone;
 
@@ -33,7 +37,20 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
         this.held = held;
         this.gateway = gateway;
         this.gone = gone;
-        timeout = new HeldMessages.Timeout(source.timeoutNanos(), () -> end(source.timedOut()));
+        holder = held.newHolder(source.timeoutNanos(), () -> end(source.timedOut()));
+    }
+
+    /** Shows operators the consumer, once its queue has admitted it. */
+    void listIn(ClientConnection client, ConsumerOptions options) {
+        int prefetch = options.credits().isEmpty()
+                ? Credit.UNLIMITED
+                : options.credits().get(0).limit();
+        ConsumerStatus identity = source.consumer(options.name())
+                .setExclusive(options.isExclusive())
+                .setAutoAck(options.credits().isEmpty())
+                .setPrefetch(prefetch == Credit.UNLIMITED ? 0 : prefetch)
+                .build();
+        inQueue.thenRun(() -> cancelled.thenRun(client.consumers().add(identity, holder)::cancel));
     }
 
     List<Need> needs() {
@@ -61,7 +78,7 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
 
     @Override
     public CompletableFuture<?> receive(List<HeldMessage> messages) {
-        List<HeldMessage> passed = held.hold(messages, timeout, source.hidesUserId());
+        List<HeldMessage> passed = held.hold(messages, holder, source.hidesUserId());
         return passed.isEmpty() ? CompletableFuture.completedFuture(null) : gateway.receive(passed);
     }
 

@@ -38,6 +38,7 @@ final class ChannelConsumers implements OpenCall {
     private final HeldMessages held = new HeldMessages(System::nanoTime);
     private final Set<ChannelConsumer> consumers = ConcurrentHashMap.newKeySet();
 
+    private final ChannelGets gets = new ChannelGets(held);
     private volatile boolean usesTemporary;
     private boolean isClosed;
 
@@ -57,6 +58,7 @@ final class ChannelConsumers implements OpenCall {
         return find(context, queue).thenCompose(source -> {
             ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
             whileOpen(() -> consumers.add(consumer));
+            consumer.listIn(context.client(), options);
 
             return consumer.start(
                     source.queue().hasLogged()
@@ -123,10 +125,7 @@ final class ChannelConsumers implements OpenCall {
     }
 
     private CompletableFuture<Optional<GetResult>> hold(GetResult got, SourceQueue source) {
-        List<HeldMessage> passed = held.hold(
-                List.of(got.message()),
-                new HeldMessages.Timeout(source.timeoutNanos(), () -> {}),
-                source.hidesUserId());
+        List<HeldMessage> passed = gets.hold(contexts.get().client(), source, got.message());
         return charge(passed)
                 .thenApply(ok -> passed.stream()
                         .findFirst()
@@ -168,6 +167,7 @@ final class ChannelConsumers implements OpenCall {
         CompletableFuture<Void> cancelled = CompletableFuture.allOf(
                 consumers.stream().map(ChannelConsumer::cancel).toArray(CompletableFuture[]::new));
         held.close();
+        gets.unlistSettled();
         return cancelled.thenCompose(ok -> synced());
     }
 
@@ -186,6 +186,7 @@ final class ChannelConsumers implements OpenCall {
 
     void releaseOverdue() {
         held.releaseOverdue();
+        gets.unlistSettled();
     }
 
     @Override

@@ -44,6 +44,7 @@ final class ConnectionSession implements BrokerSession, OpenCall {
         this.contexts = contexts;
         this.topology = topology;
         this.revoked = revoked;
+        contexts.get().client().setNamespace(namespace.name());
         declarations = new SessionDeclarations(topology, broker.parts.bus());
     }
 

@@ -1,5 +1,8 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
+import io.holdfast.consensus.engine.member.Entry;
+import io.holdfast.node.connection.HeldRecords;
+import io.holdfast.node.connection.SampledCount;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
@@ -7,16 +10,16 @@ import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.queue.feed.Feed;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
+import io.holdfast.record.WallClock;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The unacknowledged messages of one AMQP or STOMP channel. Any thread. */
@@ -26,31 +29,62 @@ final class HeldMessages {
 
     private final LongSupplier nanoTime;
 
-    /** By timeout, oldest first. So only the first of each set needs a look at the clock. */
-    private final Map<Long, Set<Held>> held = new HashMap<>();
-
+    /** Those that hold messages. */
+    private final Set<Holder> holders = new LinkedHashSet<>();
     /** Feeds that have got settlements since the last {@link #synced}. */
     private final Set<Feed> unsynced = new HashSet<>();
 
     private CompletableFuture<Void> lastSync = CompletableFuture.completedFuture(null);
     private boolean isClosed;
 
-    /**
-     * How long messages may be held.
-     *
-     * @param exceeded runs before a message that was held for longer is released
-     */
-    record Timeout(long nanos, Runnable exceeded) {}
+    /** The messages of one consumer, or of the gets from one queue. */
+    final class Holder implements HeldRecords {
+        private final long timeoutNanos;
+        private final Runnable exceeded;
+        private final SampledCount settled = new SampledCount();
+        /** Oldest first, so only the first needs a look at the clock. Guarded by the outer object. */
+        private final Set<Held> messages = new LinkedHashSet<>(0);
+
+        private Holder(long timeoutNanos, Runnable exceeded) {
+            this.timeoutNanos = timeoutNanos;
+            this.exceeded = exceeded;
+        }
+
+        @Override
+        public int count() {
+            synchronized (HeldMessages.this) {
+                return messages.size();
+            }
+        }
+
+        @Override
+        public List<Entry> oldest(Predicate<Place> isWanted, int countMax) {
+            synchronized (HeldMessages.this) {
+                return messages.stream()
+                        .map(one -> new Entry(one.inQueue.place(), one.sinceMs))
+                        .filter(one -> isWanted.test(one.place()))
+                        .limit(countMax)
+                        .toList();
+            }
+        }
+
+        @Override
+        public SampledCount settled() {
+            return settled;
+        }
+    }
 
     private final class Held implements HeldMessage {
         final HeldMessage inQueue;
-        final Timeout timeout;
+        final Holder holder;
         final long sinceNanos;
+        final long sinceMs;
         final boolean hidesUserId;
 
-        Held(HeldMessage inQueue, Timeout timeout, long sinceNanos, boolean hidesUserId) {
+        Held(HeldMessage inQueue, Holder holder, long sinceNanos, long sinceMs, boolean hidesUserId) {
             this.inQueue = inQueue;
-            this.timeout = timeout;
+            this.holder = holder;
+            this.sinceMs = sinceMs;
             this.sinceNanos = sinceNanos;
             this.hidesUserId = hidesUserId;
         }
@@ -88,6 +122,11 @@ final class HeldMessages {
         this.nanoTime = nanoTime;
     }
 
+    /** @param exceeded runs before a message that was held for longer than the timeout is released */
+    Holder newHolder(long timeoutNanos, Runnable exceeded) {
+        return new Holder(timeoutNanos, exceeded);
+    }
+
     /** Those of the messages that are from logged queues. */
     static List<LeasedMessage> logged(List<HeldMessage> messages) {
         List<LeasedMessage> logged = new ArrayList<>();
@@ -100,15 +139,16 @@ final class HeldMessages {
     }
 
     /** Returns the messages for the gateway. After {@link #close} it returns none, and gives them back to their queue. */
-    List<HeldMessage> hold(List<HeldMessage> messages, Timeout timeout, boolean hidesUserId) {
+    List<HeldMessage> hold(List<HeldMessage> messages, Holder holder, boolean hidesUserId) {
         long now = nanoTime.getAsLong();
+        long nowMs = WallClock.millis();
         List<Held> added = messages.stream()
-                .map(one -> new Held(one, timeout, now, hidesUserId))
+                .map(one -> new Held(one, holder, now, nowMs, hidesUserId))
                 .toList();
         synchronized (this) {
             if (!isClosed) {
-                held.computeIfAbsent(timeout.nanos, nanos -> new LinkedHashSet<>())
-                        .addAll(added);
+                holders.add(holder);
+                holder.messages.addAll(added);
                 return Collections.unmodifiableList(added);
             }
         }
@@ -122,9 +162,12 @@ final class HeldMessages {
     }
 
     private synchronized void settled(Held message) {
-        Set<Held> others = held.get(message.timeout.nanos);
-        if (others != null) {
-            others.remove(message);
+        Holder holder = message.holder;
+        if (holder.messages.remove(message)) {
+            holder.settled.add(1);
+        }
+        if (holder.messages.isEmpty()) {
+            holders.remove(holder);
         }
         if (message.inQueue instanceof LeasedMessage leased) {
             unsynced.add(leased.feed());
@@ -146,11 +189,12 @@ final class HeldMessages {
         long now = nanoTime.getAsLong();
         List<Held> overdue;
         synchronized (this) {
-            overdue = held.values().stream()
-                    .flatMap(some -> some.stream().takeWhile(one -> now - one.sinceNanos > one.timeout.nanos))
+            overdue = holders.stream()
+                    .flatMap(holder ->
+                            holder.messages.stream().takeWhile(one -> now - one.sinceNanos > holder.timeoutNanos))
                     .toList();
         }
-        overdue.stream().map(one -> one.timeout).distinct().forEach(timeout -> timeout.exceeded.run());
+        overdue.stream().map(one -> one.holder).distinct().forEach(holder -> holder.exceeded.run());
         overdue.forEach(one -> one.settle(Verdict.RELEASE));
     }
 
@@ -159,7 +203,7 @@ final class HeldMessages {
         List<Held> all;
         synchronized (this) {
             isClosed = true;
-            all = held.values().stream().flatMap(Set::stream).toList();
+            all = holders.stream().flatMap(holder -> holder.messages.stream()).toList();
         }
         all.forEach(one -> one.settle(Verdict.RELEASE));
     }

@@ -5,6 +5,8 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.message.QueueSettings;
+import io.holdfast.v1.ConsumerKind;
+import io.holdfast.v1.ConsumerStatus;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -29,6 +31,15 @@ record SourceQueue(DeclaredQueue queue, @Nullable Duration timeout, boolean hide
                 isSecured
                         && queue.hasLogged()
                         && !image.namespaces().isQueue(queue.getLogged().getTopic()));
+    }
+
+    ConsumerStatus.Builder consumer(String name) {
+        return ConsumerStatus.newBuilder()
+                .setKind(ConsumerKind.CONSUMER_KIND_QUEUE)
+                .setName(name)
+                .setTopic(queue.getLogged().getTopic())
+                .setGroup(queue.getLogged().getGroup())
+                .setQueue(queue.getDeclaration().getName());
     }
 
     long timeoutNanos() {

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.stomp;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
@@ -82,6 +83,11 @@ final class StompConnection implements CommandConnection.Protocol {
     }
 
     @Override
+    public void closedByOperator(String reason) {
+        fail("connection_forced", "CONNECTION_FORCED - " + reason);
+    }
+
+    @Override
     public int read(ByteBuf arrived) {
         isHeard = true;
         if (replyQueue.isEnding()) {
@@ -140,6 +146,7 @@ final class StompConnection implements CommandConnection.Protocol {
             throw stopping();
         }
         ConnectFrame login = ConnectFrame.of(frame);
+        connection.socket().identify(Strings.nullToEmpty(login.clientId()), "STOMP " + login.version().text);
         connection.logIn(login.authorization(), refusal -> {
             if (refusal != null) {
                 fail(BAD_CONNECT, "Access refused: " + refusal.message());

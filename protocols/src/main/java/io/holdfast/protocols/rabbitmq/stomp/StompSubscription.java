@@ -83,7 +83,7 @@ final class StompSubscription implements MessageReceiver {
         for (HeldMessage held : messages) {
             send(held, output);
         }
-        context.metrics().messagesOut().inc(messages.size());
+        context.metrics().delivered(context.connection(), messages.size());
         output.whenRoom().thenRun(() -> done.complete(null));
     }
 

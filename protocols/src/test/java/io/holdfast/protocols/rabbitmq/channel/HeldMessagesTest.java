@@ -18,10 +18,9 @@ class HeldMessagesTest {
     private final AtomicLong nanos = new AtomicLong();
     private final HeldMessages held = new HeldMessages(nanos::get);
     private final List<String> events = new ArrayList<>();
-    private final HeldMessages.Timeout never =
-            new HeldMessages.Timeout(HeldMessages.FOREVER, () -> events.add("never"));
+    private final HeldMessages.Holder never = held.newHolder(HeldMessages.FOREVER, () -> events.add("never"));
 
-    private List<HeldMessage> hold(String name, HeldMessages.Timeout timeout) {
+    private List<HeldMessage> hold(String name, HeldMessages.Holder holder) {
         HeldMessage message = new HeldMessage() {
             @Override
             public BrokerMessage message() {
@@ -38,7 +37,7 @@ class HeldMessagesTest {
                 events.add(verdict + " " + name);
             }
         };
-        return held.hold(List.of(message), timeout, false);
+        return held.hold(List.of(message), holder, false);
     }
 
     @Test
@@ -65,11 +64,11 @@ class HeldMessagesTest {
 
     @Test
     void shouldEndTheConsumerBeforeItReleasesOverdueMessages() {
-        HeldMessages.Timeout timeout = new HeldMessages.Timeout(100, () -> events.add("ended"));
+        HeldMessages.Holder holder = held.newHolder(100, () -> events.add("ended"));
         hold("patient", never);
-        hold("old", timeout);
+        hold("old", holder);
         nanos.set(50);
-        hold("young", timeout);
+        hold("young", holder);
 
         nanos.set(101);
         held.releaseOverdue();

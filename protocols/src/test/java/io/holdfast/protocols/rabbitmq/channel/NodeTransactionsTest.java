@@ -46,7 +46,8 @@ class NodeTransactionsTest {
                     Runnable::run,
                     Runnable::run,
                     null,
-                    TestMemory.ofDefaultNode()),
+                    TestMemory.ofDefaultNode(),
+                    null),
             new Coordinator(),
             (task, delayNanos) -> task.run());
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.group;
 
+import com.google.common.collect.Maps;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
@@ -14,8 +15,10 @@ import io.holdfast.protocols.kafka.GatewayGroups.Interest;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.MemberMemory;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.TopicPartition;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -44,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows the members of the groups of Kafka's consumers that this node coordinates: those whose shard it leads. Any thread.
  */
-public final class KafkaGroups implements AutoCloseable {
+public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
     private static final long TICK_MS = 100;
     private static final int SESSION_MS_MAX = 1_800_000;
     /** Of all groups of this node together. */
@@ -66,9 +69,25 @@ public final class KafkaGroups implements AutoCloseable {
     public KafkaGroups(KafkaContext gateway) {
         this.coordinated = gateway.groups();
         this.memory = gateway.memberMemory();
-        coordinated.setOutsideMembers(group -> view(group) != null, this::interests);
+        coordinated.setOutsideMembers(this, this::interests);
         this.ticks =
                 new RepeatedTask(this::tick, () -> !groups.isEmpty(), TICK_MS, gateway.executor(), gateway.timer());
+    }
+
+    @Override
+    public synchronized Set<String> groups() {
+        return Set.copyOf(Maps.filterValues(groups, group -> !group.isEmpty()).keySet());
+    }
+
+    @Override
+    public boolean hasMembers(String group) {
+        return view(group) != null;
+    }
+
+    @Override
+    public Map<ConsumerGroupMember, List<TopicPartition>> members(String group) {
+        ClassicGroup.View view = view(group);
+        return view == null ? Map.of() : ClassicAssignments.of(view);
     }
 
     private synchronized List<Interest> interests() {
@@ -325,6 +344,13 @@ public final class KafkaGroups implements AutoCloseable {
                 group -> group.isFenced(request.memberId(), request.groupInstanceId())
                         ? KafkaErrors.FENCED_INSTANCE_ID
                         : group.heartbeat(request.memberId(), request.generationId(), System.nanoTime()));
+        if (error != null && (error == KafkaErrors.NONE || error == KafkaErrors.REBALANCE_IN_PROGRESS)) {
+            coordinated.heard(
+                    context,
+                    request.groupId(),
+                    request.memberId(),
+                    () -> leave(request.groupId(), request.memberId(), null));
+        }
         return new HeartbeatResponseData().setErrorCode(error == null ? KafkaErrors.NOT_COORDINATOR : error);
     }
 

@@ -1,18 +1,25 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
+import io.holdfast.consensus.engine.member.Entry;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.StoredFlight;
+import io.holdfast.node.connection.HeldRecords;
+import io.holdfast.node.connection.SampledCount;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.protocols.mqtt.session.client.Qos;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The deliveries that an MQTT client has not finished acknowledging, by packet id. It does not keep their content. One thread at a time. */
-final class InFlightPackets {
+/** The deliveries that an MQTT client has not finished acknowledging, by packet id. It does not keep their content. One thread at a
+ * time, but any thread may look at it for operators. */
+final class InFlightPackets implements HeldRecords {
     /** However many the client takes. */
     static final int IN_FLIGHT_MAX = 256;
 
@@ -26,12 +33,14 @@ final class InFlightPackets {
     /** Those of earlier connections that this one has not got yet. */
     private final Set<Packet> toRepeat = new LinkedHashSet<>(0);
 
+    private final SampledCount settled = new SampledCount();
     private int lastPacketId;
 
     static final class Packet {
         final int packetId;
         final Qos qos;
         final OutgoingMessage.Origin origin;
+        final long sinceMs = WallClock.millis();
 
         /** The client has got the message of QoS 2. */
         boolean isReleased;
@@ -75,7 +84,7 @@ final class InFlightPackets {
         return toRepeat.remove(unacked);
     }
 
-    Packet add(Qos qos, OutgoingMessage.Origin origin) {
+    synchronized Packet add(Qos qos, OutgoingMessage.Origin origin) {
         Packet unacked = new Packet(nextPacketId(), qos, origin);
         inFlight.put(unacked.packetId, unacked);
         return unacked;
@@ -95,7 +104,10 @@ final class InFlightPackets {
 
     /** The message is not sent again. */
     void remove(Packet unacked) {
-        inFlight.remove(unacked.packetId, unacked);
+        synchronized (this) {
+            inFlight.remove(unacked.packetId, unacked);
+        }
+        settled.add(1);
         toRepeat.remove(unacked);
         if (unacked.origin instanceof OutgoingMessage.Leased leased) {
             leased.lease().settle(HeldMessage.Verdict.ACCEPT);
@@ -126,5 +138,31 @@ final class InFlightPackets {
                 progress.addFlights(stored.setRetainedSubject(retained.subject().toString()));
             }
         }
+    }
+
+    @Override
+    public synchronized int count() {
+        return inFlight.size();
+    }
+
+    @Override
+    public synchronized List<Entry> oldest(Predicate<Place> isWanted, int countMax) {
+        return inFlight.values().stream()
+                .map(one -> new Entry(place(one.origin), one.sinceMs))
+                .filter(one -> isWanted.test(one.place()))
+                .limit(countMax)
+                .toList();
+    }
+
+    private static Place place(OutgoingMessage.Origin origin) {
+        if (origin instanceof OutgoingMessage.InLog at) {
+            return new Place(at.topicId(), 0, at.partition(), at.offset());
+        }
+        return origin instanceof OutgoingMessage.Leased leased ? leased.lease().place() : Place.NONE;
+    }
+
+    @Override
+    public SampledCount settled() {
+        return settled;
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.RecordLocation;
@@ -9,6 +10,7 @@ import io.holdfast.protocols.mqtt.session.client.ClientDelivery;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.SessionSubscription;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +137,13 @@ final class LiveSender {
             return subscribed.isShared()
                     ? subscribed.members.stream().anyMatch(member -> member.follows(message))
                     : match.readsLogs() && comesFromLog.test(message);
+        }
+
+        @Override
+        public SessionSubscription describe() {
+            return SessionParts.view(ActiveSubscription.toStored(subscribed.options).toBuilder()
+                    .setSinceMs(subscribed.sinceMs)
+                    .build());
         }
 
         @Override

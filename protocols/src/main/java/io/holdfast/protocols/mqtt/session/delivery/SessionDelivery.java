@@ -8,6 +8,7 @@ import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
@@ -15,6 +16,8 @@ import io.holdfast.protocols.mqtt.session.client.DeliveryAck;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.ConsumerKind;
+import io.holdfast.v1.ConsumerStatus;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,6 +64,8 @@ public final class SessionDelivery implements OpenCall {
     private volatile boolean hasWork;
 
     /** Until then, its state is incomplete, and must not be stored. */
+    private boolean isListed;
+
     private boolean isResumed;
 
     private boolean isClosed;
@@ -346,6 +351,18 @@ public final class SessionDelivery implements OpenCall {
                     .toList();
         }
         table.add(subscribed);
+        if (!isListed) { // until the connection closes
+            isListed = true;
+            client.context()
+                    .client()
+                    .consumers()
+                    .add(
+                            ConsumerStatus.newBuilder()
+                                    .setKind(ConsumerKind.CONSUMER_KIND_SESSION)
+                                    .setName(ClientConnection.shortened(client.id()))
+                                    .build(),
+                            inFlight);
+        }
         status.added(subscribed);
     }
 

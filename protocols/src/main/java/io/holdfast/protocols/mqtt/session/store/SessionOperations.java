@@ -1,6 +1,5 @@
 package io.holdfast.protocols.mqtt.session.store;
 
-import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.internal.v1.DeliveryProgress;
@@ -8,13 +7,13 @@ import io.holdfast.internal.v1.ReadSessionsRequest;
 import io.holdfast.internal.v1.ReadSessionsResponse;
 import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.SessionStep;
-import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.TopicOffsets;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.WriteSessionsRequest;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.ClusterClients;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
@@ -28,7 +27,6 @@ import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.Session;
 import io.holdfast.v1.SessionPosition;
 import io.holdfast.v1.SessionServiceGrpc;
-import io.holdfast.v1.SessionSubscription;
 import io.holdfast.v1.TopicPartition;
 import java.time.Duration;
 import java.util.List;
@@ -44,12 +42,14 @@ final class SessionOperations {
     private final LogServices log;
     private final SessionCoordinators leaders;
     private final SessionClaims claims;
+    private final UnstoredSubscriptions unstored;
 
     SessionOperations(NodeContext node, LogServices log, SessionCoordinators leaders, SessionClaims claims) {
         this.node = node;
         this.log = log;
         this.leaders = leaders;
         this.claims = claims;
+        this.unstored = new UnstoredSubscriptions(new ClusterClients(node));
     }
 
     ApiService service() {
@@ -68,21 +68,22 @@ final class SessionOperations {
         ReadSessionsRequest read = ReadSessionsRequest.newBuilder()
                 .setList(request.toBuilder().setPageSize(size))
                 .build();
-        return leaders.readAll(context, read).thenApply(shards -> {
-            Page<Session> page =
-                    SessionPageMerge.join(shards, ReadSessionsResponse::getSessionsList, Session::getClientId, size);
-            return ListSessionsResponse.newBuilder()
-                    .setHeader(node.headers().header())
-                    .addAllSessions(page.items())
-                    .setNextPageToken(page.nextToken())
-                    .setSessionCount(shards.stream()
-                            .mapToLong(ReadSessionsResponse::getSessionCount)
-                            .sum())
-                    .setConnectedCount(shards.stream()
-                            .mapToLong(ReadSessionsResponse::getConnectedCount)
-                            .sum())
-                    .build();
-        });
+        return leaders.readAll(context, read)
+                .thenApply(shards -> {
+                    Page<Session> page = SessionPageMerge.join(
+                            shards, ReadSessionsResponse::getSessionsList, Session::getClientId, size);
+                    return ListSessionsResponse.newBuilder()
+                            .setHeader(node.headers().header())
+                            .addAllSessions(page.items())
+                            .setNextPageToken(page.nextToken())
+                            .setSessionCount(shards.stream()
+                                    .mapToLong(ReadSessionsResponse::getSessionCount)
+                                    .sum())
+                            .setConnectedCount(shards.stream()
+                                    .mapToLong(ReadSessionsResponse::getConnectedCount)
+                                    .sum());
+                })
+                .thenCompose(page -> unstored.addTo(context, page));
     }
 
     private CompletableFuture<DescribeSessionResponse> describe(
@@ -102,28 +103,17 @@ final class SessionOperations {
                     .setSession(found.getSessions(0))
                     .setSentInFlight(progress.getFlightsCount())
                     .setReceivedInFlight(row.getReceivedCount());
-            SessionParts.subscriptions(row).getSubscriptionsList().forEach(one -> response.addSubscriptions(view(one)));
+            SessionParts.subscriptions(row)
+                    .getSubscriptionsList()
+                    .forEach(one -> response.addSubscriptions(SessionParts.view(one)));
             return GrpcFutures.all(progress.getPositionsList().stream()
                             .map(offsets -> positions(context, offsets))
                             .toList())
-                    .thenApply(topics -> {
+                    .thenCompose(topics -> {
                         topics.forEach(response::addAllPositions);
-                        return response.build();
+                        return unstored.addTo(context, response);
                     });
         });
-    }
-
-    private static SessionSubscription view(StoredSubscription stored) {
-        return SessionSubscription.newBuilder()
-                .setName(stored.getName())
-                .addAllFilters(stored.getFiltersList())
-                .setGroup(stored.getGroup())
-                .setQos(stored.getQos())
-                .setNoLocal(stored.getNoLocal())
-                .setRetainAsPublished(stored.getRetainAsPublished())
-                .setId(stored.getId())
-                .setSubscribeTime(Timestamps.fromMillis(stored.getSinceMs()))
-                .build();
     }
 
     /** None for a topic that was deleted, or that the caller may not see. */

@@ -78,7 +78,8 @@ class KafkaShareSessionTest {
                 Runnable::run,
                 Runnable::run,
                 null,
-                TestMemory.ofDefaultNode());
+                TestMemory.ofDefaultNode(),
+                null);
         return new KafkaContext(new GatewayContext(node, operations, null), node, null, null);
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class FollowedTopicsTest {
     /** Homes that list their subjects need nothing of it. */
     private static final NodeContext NODE = new NodeContext(
-            null, null, null, null, null, null, null, null, null, null, null, TestMemory.ofDefaultNode());
+            null, null, null, null, null, null, null, null, null, null, null, TestMemory.ofDefaultNode(), null);
 
     @Test
     void shouldKeepAFormerHomeWhenItsFiltersChange() throws IOException {

@@ -1,0 +1,159 @@
+package io.holdfast.node.queue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Duration;
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.engine.member.Entry;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.connection.HeldRecords;
+import io.holdfast.node.connection.SampledCount;
+import io.holdfast.record.WallClock;
+import io.holdfast.v1.Delivery;
+import io.holdfast.v1.Outcome;
+import io.holdfast.v1.PollResponse;
+import io.holdfast.v1.Settlement;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases that one client has got on one stream or connection, by token. One thread at a time changes it; any thread may look.
+ * A settlement that takes another way goes unnoticed, and its lease counts until its end.
+ */
+final class ClientLeases implements HeldRecords {
+    private static final int LEASE_BYTES = 200;
+    private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final MemoryShare memory;
+    private final LongSupplier nanoTime;
+    private final SampledCount settled = new SampledCount();
+    /** Oldest first. */
+    private final Map<ByteString, Lease> leases = new LinkedHashMap<>();
+
+    private @Nullable IntConsumer onEnded;
+    private long searchedNanos;
+    private long incompleteUntilNanos;
+    private boolean isUnlisted;
+
+    private record Lease(Place place, int bytes, long sinceMs, long endNanos) {}
+
+    ClientLeases(MemoryShare memory, LongSupplier nanoTime) {
+        this.memory = memory;
+        this.nanoTime = nanoTime;
+        searchedNanos = nanoTime.getAsLong();
+        incompleteUntilNanos = searchedNanos;
+    }
+
+    /** Gives the listener the size of each record whose lease ends. From now on, no lease is left out to save memory. */
+    synchronized void onEnded(IntConsumer listener) {
+        onEnded = listener;
+    }
+
+    /** @param mark what the client's tokens have before those of the response */
+    synchronized void add(PollResponse response, ByteString mark) {
+        boolean isKept = !isUnlisted && (onEnded != null || memory.used() < memory.bytesMax() / 4);
+        long nowNanos = nanoTime.getAsLong();
+        long nowMs = WallClock.millis();
+        int before = leases.size();
+        for (Delivery one : response.getDeliveriesList()) {
+            long endNanos = nowNanos + Durations.toNanos(one.getLease());
+            if (isKept) {
+                Place place = new Place(
+                        0,
+                        response.getGroupId(),
+                        one.getRecord().getPartition(),
+                        one.getRecord().getOffset());
+                leases.put(
+                        mark.concat(one.getLeaseToken()), new Lease(place, one.getSerializedSize(), nowMs, endNanos));
+            } else if (endNanos - incompleteUntilNanos > 0) {
+                incompleteUntilNanos = endNanos;
+            }
+        }
+        memory.take((long) LEASE_BYTES * (leases.size() - before));
+    }
+
+    /** @param leaseOfGroup for extensions that name no time */
+    synchronized void settled(List<Settlement> settlements, Duration leaseOfGroup) {
+        long nowNanos = nanoTime.getAsLong();
+        int before = leases.size();
+        for (Settlement one : settlements) {
+            if (one.getOutcome() == Outcome.OUTCOME_EXTEND) {
+                long endNanos = nowNanos + Durations.toNanos(one.hasDelay() ? one.getDelay() : leaseOfGroup);
+                leases.computeIfPresent(
+                        one.getLeaseToken(),
+                        (token, lease) -> new Lease(lease.place, lease.bytes, lease.sinceMs, endNanos));
+            } else {
+                ended(leases.remove(one.getLeaseToken()));
+            }
+        }
+        settled.add(before - leases.size());
+        memory.release((long) LEASE_BYTES * (before - leases.size()));
+    }
+
+    /** Forgets expired leases. It searches only a few times per second. */
+    synchronized void dropExpired() {
+        long nowNanos = nanoTime.getAsLong();
+        if (nowNanos - searchedNanos < SEARCH_NANOS) {
+            return;
+        }
+        searchedNanos = nowNanos;
+        for (Iterator<Lease> all = leases.values().iterator(); all.hasNext(); ) {
+            Lease lease = all.next();
+            if (lease.endNanos - nowNanos <= 0) {
+                all.remove();
+                memory.release(LEASE_BYTES);
+                ended(lease);
+            }
+        }
+    }
+
+    private void ended(@Nullable Lease lease) {
+        if (lease != null && onEnded != null) {
+            onEnded.accept(lease.bytes);
+        }
+    }
+
+    /** The deliveries, with nothing but their tokens. */
+    synchronized List<Delivery> tokens() {
+        return leases.keySet().stream()
+                .map(token -> Delivery.newBuilder().setLeaseToken(token).build())
+                .toList();
+    }
+
+    @Override
+    public synchronized int count() {
+        return incompleteUntilNanos - nanoTime.getAsLong() > 0 ? UNKNOWN : (int) live().count();
+    }
+
+    @Override
+    public synchronized List<Entry> oldest(Predicate<Place> isWanted, int countMax) {
+        return live().filter(lease -> isWanted.test(lease.place))
+                .limit(countMax)
+                .map(lease -> new Entry(lease.place, lease.sinceMs))
+                .toList();
+    }
+
+    private Stream<Lease> live() {
+        long nowNanos = nanoTime.getAsLong();
+        return leases.values().stream().filter(lease -> lease.endNanos - nowNanos > 0);
+    }
+
+    @Override
+    public SampledCount settled() {
+        return settled;
+    }
+
+    @Override
+    public synchronized void unlisted() {
+        isUnlisted = true;
+        memory.release((long) LEASE_BYTES * leases.size());
+        leases.clear();
+    }
+}
