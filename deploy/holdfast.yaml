@@ -42,6 +42,8 @@ listen:
   stomp-port: 0
   # For clients that speak MQTT, usually 1883, or 8883 with TLS. 0: off. It also turns on MQTT over WebSocket, at /mqtt on the HTTP port.
   mqtt-port: 0
+  # For programs that use RabbitMQ's management API, such as rabbitmqadmin and autoscalers, usually 15672. 0: off.
+  rabbitmq-http-port: 0
 
 # The addresses that the node gives to clients, as host or host:port. Set them if clients reach the node through a mapped port, NAT or
 # a load balancer. Each node needs addresses of its own. Its certificate must name their hosts. Other nodes do not use them.

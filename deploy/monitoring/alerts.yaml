@@ -179,3 +179,9 @@ groups:
         annotations:
           summary: "On {{ $labels.instance }} dead letters have reached no queue"
           description: "Check the bindings of the dead-letter exchanges, and the limits of their queues."
+      - alert: HoldfastClientStalled
+        expr: holdfast_protocol_stalled_seconds > 900
+        labels: { severity: warning }
+        annotations:
+          summary: "On {{ $labels.instance }} a client of {{ $labels.protocol }} makes no progress with its messages"
+          description: "holdfast connection list --stalled 15m names it."

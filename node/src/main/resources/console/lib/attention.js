@@ -1,5 +1,6 @@
+import { STALLED_SECONDS, clientName, protocolName } from './clients.js';
 import { engineAttention } from './engine.js';
-import { bytes, count, counted, percent } from './format.js';
+import { bytes, count, counted, duration, percent, seconds } from './format.js';
 
 const DISK_USED_MAX = 0.85;
 const NAMES_MAX = 3;
@@ -13,11 +14,13 @@ const NAMES_MAX = 3;
  * @param {object[]} what.backlogs of all groups
  * @param {object[]} what.consumerGroups
  * @param {object[]} what.queueGroups
+ * @param {object[]} what.stalled connections
  * @param {import('./history.js').History} what.history
  * @returns {{isBad: boolean, text: string, advice: string, link?: string}[]}
  */
-export function attention({ cluster, engine, backlogs, consumerGroups, queueGroups, history }) {
+export function attention({ cluster, engine, backlogs, consumerGroups, queueGroups, stalled, history }) {
   const found = [...nodes(cluster), ...disks(history), ...partitions(cluster), ...engineAttention(engine), ...parked(backlogs),
+    ...stalled.map(stall), ...stalledMembers(backlogs, consumerGroups),
     ...deadLetters(backlogs), ...idle(backlogs, consumerGroups), ...paused(backlogs, queueGroups)];
   return found.sort((a, b) => Number(b.isBad) - Number(a.isBad));
 }
@@ -124,20 +127,31 @@ function each(backlogs, name, one, all) {
     .map((line) => ({ isBad: false, ...line }));
 }
 
-const queueName = (one) => `${one.topic}/${one.group}`;
+function stall({ client, held, stalledFor }) {
+  const what = Number(held) > 0 ? `holds ${counted(held, 'message')}, and has made no progress` : 'has not taken its messages';
+  return {
+    isBad: false,
+    text: `The ${protocolName(client.protocol)} client ${clientName(client)} ${what} for ${duration(seconds(stalledFor))}.`,
+    advice: 'If it hangs, disconnect it.',
+    link: `#/connections/${client.connectionId}`,
+  };
+}
+
+const queueTitle = (one) => (one.displayName ? `Queue ${one.displayName}` : `Queue group ${one.group} of ${one.topic}`);
+const queueName = (one) => one.displayName || `${one.topic}/${one.group}`;
 const queueLink = (one) => `#/queues/${one.topic}/${one.group}`;
 
 function parked(backlogs) {
   const advice = 'Later records of the same keys wait until you decide.';
   return each(backlogs.filter((one) => Number(one.parked) > 0), queueName, (one) => ({
-    text: `Queue group ${one.group} of ${one.topic} has ${counted(one.parked, 'parked record')}.`, advice, link: queueLink(one),
+    text: `${queueTitle(one)} has ${counted(one.parked, 'parked record')}.`, advice, link: queueLink(one),
   }), (number, all) => ({ text: `${number} queue groups have parked records: ${all}.`, advice, link: '#/queues' }));
 }
 
 function deadLetters(backlogs) {
   const advice = 'Look at the reasons, then deliver them again or delete them.';
   return each(backlogs.filter((one) => Number(one.deadLetters) > 0), queueName, (one) => ({
-    text: `Queue group ${one.group} of ${one.topic} has ${counted(one.deadLetters, 'dead letter')}.`, advice, link: queueLink(one),
+    text: `${queueTitle(one)} has ${counted(one.deadLetters, 'dead letter')}.`, advice, link: queueLink(one),
   }), (number, all) => ({ text: `${number} queue groups have dead letters: ${all}.`, advice, link: '#/queues' }));
 }
 
@@ -150,11 +164,22 @@ function idle(backlogs, consumerGroups) {
   }), (number, all) => ({ text: `${number} consumer groups have no members, and are behind: ${all}.`, advice, link: '#/groups' }));
 }
 
+function stalledMembers(backlogs, consumerGroups) {
+  const read = new Set(consumerGroups.flatMap((one) => (one.members > 0 ? one.topics.map((topic) => `${topic}/${one.name}`) : [])));
+  const found = backlogs.filter((one) => one.kind === 'CONSUMER' && one.stalledSeconds >= STALLED_SECONDS && read.has(`${one.topic}/${one.group}`));
+  const advice = 'If the member of that partition hangs, disconnect it.';
+  return each(found, (one) => one.group, (one) => ({
+    text: `Consumer group ${one.group} has committed nothing in a partition of ${one.topic} for ${duration(one.stalledSeconds)}.`,
+    advice,
+    link: `#/groups/${encodeURIComponent(one.group)}`,
+  }), (number, all) => ({ text: `${number} consumer groups commit nothing in a partition: ${all}.`, advice, link: '#/groups' }));
+}
+
 function paused(backlogs, queueGroups) {
   const stopped = new Set(queueGroups.filter((one) => one.config.paused).map((one) => `${one.topic}/${one.name}`));
-  const found = backlogs.filter((one) => one.kind === 'QUEUE' && Number(one.records) > 0 && stopped.has(queueName(one)));
+  const found = backlogs.filter((one) => one.kind === 'QUEUE' && Number(one.records) > 0 && stopped.has(`${one.topic}/${one.group}`));
   const advice = 'Resume it when its workers may go on.';
   return each(found, queueName, (one) => ({
-    text: `Queue group ${one.group} of ${one.topic} is paused, and has ${counted(one.records, 'record')} to deliver.`, advice, link: queueLink(one),
+    text: `${queueTitle(one)} is paused, and has ${counted(one.records, 'record')} to deliver.`, advice, link: queueLink(one),
   }), (number, all) => ({ text: `${number} queue groups are paused, and have records to deliver: ${all}.`, advice, link: '#/queues' }));
 }

@@ -14,6 +14,8 @@ import { badge } from './table.js';
  * @property {string} [disconnectTime]
  * @property {string} [expiry]
  * @property {number} subscriptionCount
+ * @property {boolean} subscriptionsUnknown
+ * @property {string} connectionId
  * @property {{subject: string, delay?: string, qos: number, retain: boolean}} [will]
  */
 

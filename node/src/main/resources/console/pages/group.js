@@ -1,5 +1,6 @@
 import { allowed } from '../lib/access.js';
 import { describeGroup, post } from '../lib/api.js';
+import { GroupConsumers, clientLink } from '../lib/clients.js';
 import { holdfast } from '../lib/command.js';
 import { ask } from '../lib/dialog.js';
 import { count, counted, duration, perSecond, seconds } from '../lib/format.js';
@@ -10,6 +11,11 @@ import { badge, empty, figure, table } from '../lib/table.js';
 /** @param {import('../lib/page.js').Page} page */
 export default function open(page) {
   const [name] = page.names;
+  const consumers = new GroupConsumers(page, { kind: 'MEMBER', group: name });
+  const connection = ({ memberId }) => {
+    const found = consumers.all.findLast((one) => one.name === memberId);
+    return found ? clientLink(found.client) : 'unknown';
+  };
   let state;
   let may = {};
 
@@ -32,7 +38,7 @@ export default function open(page) {
     : table('Partitions', partitionColumns, state.partitions, (one) => `${one.partition.topic}/${one.partition.partition}`)}
     <h2>Members</h2>
     ${state.members.length === 0 ? empty('No members.', html`<p>The group keeps its position until its consumers are back.</p>`)
-    : table('Members', memberColumns, state.members, (one) => one.memberId)}`));
+    : table('Members', [...memberColumns, { head: 'Connection', cell: connection }], state.members, (one) => one.memberId)}`));
 }
 
 function figures(partitions) {

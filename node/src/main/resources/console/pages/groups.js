@@ -1,6 +1,6 @@
 import { list } from '../lib/api.js';
 import { command } from '../lib/command.js';
-import { count, duration, seconds } from '../lib/format.js';
+import { count, duration, perSecond, seconds } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { LongList } from '../lib/long-list.js';
 import { badge, empty } from '../lib/table.js';
@@ -23,8 +23,9 @@ export default function open(page) {
   const columns = [
     { head: 'Group', cell: (group) => html`<a href="#/groups/${encodeURIComponent(group.name)}"><strong>${group.name}</strong></a>` },
     { head: 'Members', number: true, value: (group) => group.members, cell: (group) => (group.members === 0 && behind(group).records > 0 ? badge('none', 'warn') : count(group.members)) },
-    { head: 'Behind', number: true, hint: 'Records that the group has not finished', value: (group) => behind(group).records, cell: (group) => count(behind(group).records) },
+    { head: 'Behind', number: true, hint: 'Records that the group has not finished', value: (group) => behind(group).records, cell: (group) => (backlogs.has(group.name) ? count(behind(group).records) : '–') },
     { head: 'Time behind', number: true, hint: 'Since the first record was written that the group has not finished', value: (group) => behind(group).seconds, cell: (group) => (behind(group).seconds > 0 ? duration(behind(group).seconds) : '–') },
+    { head: 'Finished', number: true, value: (group) => behind(group).rate ?? 0, cell: (group) => perSecond(behind(group).rate) },
     { head: 'Reads', cell: (group) => group.topics.join(', ') || html`<span class="muted">no topic now</span>` },
   ];
 
@@ -39,9 +40,10 @@ export default function open(page) {
 /** What each group has not finished, in all its topics. */
 function byGroup(backlogs) {
   const groups = new Map();
-  for (const { group, records, oldestAge } of backlogs) {
-    const known = groups.get(group) ?? { records: 0, seconds: 0 };
-    groups.set(group, { records: known.records + Number(records), seconds: Math.max(known.seconds, seconds(oldestAge) ?? 0) });
+  for (const { group, records, oldestAge, finishedPerSecond } of backlogs) {
+    const known = groups.get(group) ?? { records: 0, seconds: 0, rate: 0 };
+    const rate = known.rate === undefined || finishedPerSecond === undefined ? undefined : known.rate + finishedPerSecond;
+    groups.set(group, { rate, records: known.records + Number(records), seconds: Math.max(known.seconds, seconds(oldestAge) ?? 0) });
   }
   return groups;
 }

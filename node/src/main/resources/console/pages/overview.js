@@ -1,5 +1,6 @@
 import { get, list } from '../lib/api.js';
 import { attention } from '../lib/attention.js';
+import { STALLED_SECONDS } from '../lib/clients.js';
 import { command } from '../lib/command.js';
 import { bytes, count, duration, perSecond, percent, time, words } from '../lib/format.js';
 import { History } from '../lib/history.js';
@@ -16,6 +17,7 @@ export default function open(page) {
   let cluster;
   let engine;
   let backlogs = [];
+  let stalled = [];
   let events = [];
   let consumerGroups = [];
   let queueGroups = [];
@@ -26,6 +28,9 @@ export default function open(page) {
   page.every(10, async (signal) => {
     backlogs = await list('/v1/backlogs', 'backlogs', {}, signal);
   });
+  page.every(10, async (signal) => {
+    ({ connections: stalled } = await get('/v1/connections', { stalledFor: `${STALLED_SECONDS}s`, pageSize: ATTENTION_SHOWN }, signal));
+  });
   // These can be long in a large cluster.
   page.every(30, async (signal) => {
     [{ events }, consumerGroups, queueGroups] = await Promise.all([get('/v1/cluster/events', {}, signal),
@@ -34,7 +39,7 @@ export default function open(page) {
 
   page.show(() => (cluster ? html`
     <h1>Overview</h1>
-    ${summary(attention({ cluster, engine, backlogs, consumerGroups, queueGroups, history }))}
+    ${summary(attention({ cluster, engine, backlogs, consumerGroups, queueGroups, stalled, history }))}
     <section class="figures" aria-label="Now">
       ${figure('Records written', perSecond(history.sum('append_records_per_second')))}
       ${figure('Bytes written', `${bytes(history.sum('append_bytes_per_second'))}/s`)}
@@ -73,6 +78,7 @@ const plot = (title, series, unit, isBinary = false) =>
   html`<figure><figcaption>${title}</figcaption><time-plot .unit=${unit} .binary=${isBinary} .series=${series} aria-label="${title}, last hour"></time-plot></figure>`;
 
 function nodes(cluster, history) {
+  const last = ({ nodeId }, name) => (history.nodes.get(nodeId)?.isMissing || history.last(nodeId, name) === undefined ? '?' : count(history.last(nodeId, name)));
   const disk = ({ node }) => {
     const free = history.last(node.nodeId, 'disk_free_bytes');
     const all = history.last(node.nodeId, 'disk_bytes');
@@ -86,9 +92,9 @@ function nodes(cluster, history) {
         ${one.notReady ? badge('not ready', 'warn') : nothing}
         ${one.node.nodeId === cluster.metadataLeaderNode ? badge('metadata leader') : nothing}`,
     },
-    { head: 'Leads', number: true, hint: 'Partitions that this node leads', cell: ({ node }) => count(history.last(node.nodeId, 'partitions_leading') ?? 0) },
+    { head: 'Leads', number: true, hint: 'Partitions that this node leads', cell: ({ node }) => last(node, 'partitions_leading') },
     { head: 'Replicas', number: true, cell: (one) => count(one.replicas) },
-    { head: 'Connections', number: true, cell: ({ node }) => count(history.last(node.nodeId, 'connections') ?? 0) },
+    { head: 'Connections', number: true, cell: ({ node }) => html`<a href="#/connections">${last(node, 'connections')}</a>` },
     { head: 'Disk', cell: disk },
   ], cluster.nodes, ({ node }) => node.nodeId);
 }

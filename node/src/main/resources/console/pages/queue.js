@@ -1,5 +1,6 @@
 import { allowed } from '../lib/access.js';
 import { call, checkItems, get, path, post } from '../lib/api.js';
+import { GroupConsumers, clientLink, isStalled } from '../lib/clients.js';
 import { holdfast } from '../lib/command.js';
 import { DeadLetters } from '../lib/dead-letters.js';
 import { deadLetters } from '../lib/dead-letter-view.js';
@@ -24,6 +25,8 @@ export default function open(page) {
   const where = path`/v1/topics/${topic}/queueGroups/${name}`;
   const dead = new DeadLetters(topic, name);
   const plots = new QueuePlots();
+  plots.load(topic, name, page.signal).then(() => page.draw(), () => {}); // the other requests report the cause
+  const consumers = new GroupConsumers(page, { topic, group: name });
   let state;
   let records = [];
   let phase = '';
@@ -75,9 +78,10 @@ export default function open(page) {
     { head: 'Record', cell: (one) => html`<a href="#/record/${topic}/${one.partition}/${one.offset}">${one.partition}@${one.offset}</a>` },
     {
       head: 'State',
-      cell: (one) => html`${badge(words(one.phase), TONES[one.phase])} ${one.remaining ? html`<span class="muted">for ${duration(seconds(one.remaining))}</span>` : nothing}`,
+      cell: (one) => html`${badge(words(one.phase), TONES[one.phase])} ${one.remaining ? html`<span class="muted">for ${duration(seconds(one.remaining))}</span>` : nothing}
+        ${one.heldFor ? html`<span class="muted">${duration(seconds(one.heldFor))} ago</span>` : nothing}`,
     },
-    { head: 'Worker', cell: (one) => one.member || '–' },
+    { head: 'Worker', cell: (one) => (one.holder ? clientLink(one.holder.client, one.holder.name) : one.member || '–') },
     { head: 'Failed', number: true, cell: (one) => html`<span title=${one.lastFailure || nothing}>${count(one.failureCount)}</span>` },
     { head: 'Key', cell: (one) => (one.record ? brief(one.record.record, 'key') : '–') },
     { head: 'Value', cell: (one) => (one.record ? html`<span class="sample">${brief(one.record.record, 'value')}</span>` : 'deleted') },
@@ -92,7 +96,7 @@ export default function open(page) {
 
   page.show(() => (state === undefined ? html`<h1>${name}</h1><p class="loading">Loading…</p>` : html`
     <p class="path"><a href="#/queues">Queues</a> / <a href="#/topics/${topic}">${topic}</a></p>
-    <div class="title"><h1>${name}</h1> ${state.group.config.paused ? badge('paused', 'warn') : nothing}
+    <div class="title"><h1>${state.group.displayName || name}</h1> ${state.group.config.paused ? badge('paused', 'warn') : nothing}
       ${may.consume ? html`<button @click=${attempt(() => leaseOne(topic, name, reloadAll))}>Take one record</button>` : nothing}
       ${may.alter ? html`
         <button @click=${pause} title=${holdfast(['queue', state.group.config.paused ? 'resume' : 'pause', topic, name])}>${state.group.config.paused ? 'Resume' : 'Pause'}</button>
@@ -102,9 +106,10 @@ export default function open(page) {
       ${may.remove ? html`<button class="danger" @click=${() => remove(where, topic, name)}>Delete</button>` : nothing}
     </div>
     ${problem ? html`<p class="notice bad" role="alert">${problem}</p>` : nothing}
-    ${figures(state.partitions)}
+    ${figures(state.partitions, consumers.all.some(isStalled))}
     ${plots.view()}
-    ${workers(state.partitions)}
+    ${consumers.view()}
+    ${workers(state.partitions, consumers.all)}
     ${deadLetters(dead, may.alter, reloadAll)}
     <div class="title"><h2>Records</h2>
       <label><span class="hidden">State</span><select @change=${(event) => { phase = event.target.value; peek(); }}>
@@ -116,7 +121,7 @@ export default function open(page) {
     ${queueSettings(state.group, may.alter, reloadAll)}`));
 }
 
-function figures(partitions) {
+function figures(partitions, hasStalled) {
   const sum = (field) => partitions.reduce((total, one) => total + Number(one[field]), 0);
   const most = (field) => Math.max(0, ...partitions.map((one) => seconds(one[field]) ?? 0));
   const isDone = sum('ready') + sum('leased') + sum('waiting') === 0;
@@ -128,14 +133,17 @@ function figures(partitions) {
     ${figure('Parked', count(sum('parked')), 'for a decision')}
     ${figure('Dead', count(sum('dead')))}
     ${figure('Oldest', most('oldestAge') > 0 ? duration(most('oldestAge')) : '–')}
-    ${figure('Settled', perSecond(sum('settledPerSecond')), isDone ? 'nothing is left' : sum('ready') <= sum('leased') ? 'the workers keep up'
+    ${figure('Settled', perSecond(sum('settledPerSecond')), isDone ? 'nothing is left' : hasStalled ? 'a consumer is stalled'
+      : sum('ready') <= sum('leased') ? 'the workers keep up'
       : isDraining ? `done in ${duration(most('drain'))}` : 'the backlog does not shrink')}
   </section>`;
 }
 
-function workers(partitions) {
+/** The members with leases that the table of consumers does not show. A node holds those of AMQP, STOMP and MQTT under its own name. */
+function workers(partitions, consumers) {
+  const isShown = (member) => consumers.some((one) => one.held !== undefined && (one.name === member || member.startsWith(`connections@node-${one.client.nodeId}/`)));
   const leases = new Map();
-  for (const { member, leases: held } of partitions.flatMap((one) => one.members)) {
+  for (const { member, leases: held } of partitions.flatMap((one) => one.members).filter((one) => !isShown(one.member))) {
     leases.set(member, (leases.get(member) ?? 0) + Number(held));
   }
   return leases.size === 0 ? nothing : html`<h2>Workers</h2>${table('Workers', [

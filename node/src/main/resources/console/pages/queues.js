@@ -1,6 +1,6 @@
 import { list } from '../lib/api.js';
 import { command } from '../lib/command.js';
-import { count, duration, seconds, words } from '../lib/format.js';
+import { count, duration, perSecond, seconds, words } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
 import { LongList } from '../lib/long-list.js';
 import { badge, empty } from '../lib/table.js';
@@ -9,7 +9,7 @@ import { badge, empty } from '../lib/table.js';
 export default function open(page) {
   let groups;
   let backlogs = new Map();
-  const rows = new LongList(page, 'queue groups', (group) => `${group.topic}/${group.name}`);
+  const rows = new LongList(page, 'queue groups', (group) => `${group.topic}/${group.name} ${group.displayName}`);
 
   page.every(5, async (signal) => {
     groups = await list('/v1/queueGroups', 'groups', {}, signal);
@@ -23,9 +23,9 @@ export default function open(page) {
   const columns = [
     {
       head: 'Queue group',
-      cell: (group) => html`<a href="#/queues/${group.topic}/${group.name}"><strong>${group.name}</strong></a> ${group.config.paused ? badge('paused', 'warn') : nothing}`,
+      cell: (group) => html`<a href="#/queues/${group.topic}/${group.name}"><strong class="text">${group.displayName || group.name}</strong></a> ${group.config.paused ? badge('paused', 'warn') : nothing}`,
     },
-    { head: 'Topic', cell: (group) => html`<a href="#/topics/${group.topic}">${group.topic}</a>` },
+    { head: 'Topic', cell: (group) => html`<a href="#/topics/${group.topic}">${group.displayName && !group.entry ? 'its topic' : group.topic}</a>` },
     { head: 'Not settled', number: true, value: (group) => Number(backlog(group)?.records ?? 0), cell: (group) => (backlog(group) ? count(backlog(group).records) : '–') },
     { head: 'Oldest', number: true, value: (group) => seconds(backlog(group)?.oldestAge) ?? 0, cell: (group) => (backlog(group)?.oldestAge ? duration(seconds(backlog(group).oldestAge)) : '–') },
     {
@@ -40,6 +40,8 @@ export default function open(page) {
       value: (group) => Number(backlog(group)?.deadLetters ?? 0),
       cell: (group) => (Number(backlog(group)?.deadLetters ?? 0) > 0 ? badge(count(backlog(group).deadLetters), 'warn') : '–'),
     },
+    ...[['Written', 'producedPerSecond'], ['Settled', 'finishedPerSecond']].map(([head, field]) => (
+      { head, number: true, value: (group) => backlog(group)?.[field] ?? 0, cell: (group) => perSecond(backlog(group)?.[field]) })),
     { head: 'Order', cell: (group) => words(group.config.order) },
   ];
 

@@ -77,7 +77,7 @@ function view({ session, subscriptions, positions, sentInFlight, receivedInFligh
   return html`
     <section class="figures" aria-label="Now">
       ${figure('State', stateBadge(session), html`${session.nodeId ? `node ${session.nodeId}, ` : ''}${time(since(session))}`)}
-      ${figure('Protocol', session.protocol, session.clientAddress)}
+      ${figure('Protocol', session.protocol, session.connectionId ? html`<a href="#/connections/${session.connectionId}">${session.clientAddress}</a>` : session.clientAddress)}
       ${figure('Expiry', expiryText(session), session.expiry === undefined ? nothing : 'after its connection')}
       ${isStored(session) ? figure('In flight', count(sentInFlight), `to the client; ${count(receivedInFlight)} from it`) : nothing}
     </section>
@@ -87,7 +87,7 @@ function view({ session, subscriptions, positions, sentInFlight, receivedInFligh
         <dd><pre>${will.subject}</pre></dd>` : nothing}
     </dl>
     <h2>Subscriptions</h2>
-    ${subscriptions.length === 0 ? empty('No subscriptions.') : table('Subscriptions', SUBSCRIPTIONS, subscriptions, (one) => one.name)}
+    ${subscriptions.length === 0 ? empty(session.subscriptionsUnknown ? 'Unknown: only the node of the client has them.' : 'No subscriptions.') : table('Subscriptions', SUBSCRIPTIONS, subscriptions, (one) => one.name)}
     ${positions.length === 0 ? nothing : html`<h2>Positions</h2>${table('Positions', POSITIONS, positions, place)}`}`;
 }
 

@@ -19,7 +19,7 @@ const COLUMNS = [
   { head: 'Protocol', cell: (one) => one.protocol },
   { head: 'Node', number: true, cell: (one) => one.nodeId || '–' },
   { head: 'Expiry', hint: 'How long the session outlives its connection', cell: expiryText },
-  { head: 'Subscriptions', number: true, cell: (one) => count(one.subscriptionCount) },
+  { head: 'Subscriptions', number: true, cell: (one) => (one.subscriptionsUnknown ? 'unknown' : count(one.subscriptionCount)) },
 ];
 
 /** @param {import('../lib/page.js').Page} page */

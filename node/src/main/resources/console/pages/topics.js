@@ -13,7 +13,7 @@ export default function open(page) {
   const states = new PartitionStates();
   let topics;
   let isMeasured = true;
-  const rows = new LongList(page, 'topics', (topic) => topic.name, () => measure());
+  const rows = new LongList(page, 'topics', (topic) => `${topic.name} ${topic.displayName}`, () => measure());
 
   const reload = page.every(10, async (signal) => {
     topics = await list('/v1/topics', 'topics', {}, signal);
@@ -39,7 +39,7 @@ export default function open(page) {
     return sum ? text(sum[name]) : '–';
   };
   const columns = [
-    { head: 'Topic', cell: (topic) => html`<a href="#/topics/${topic.name}"><strong>${topic.name}</strong></a> ${topic.deadLetters ? badge('dead letters') : nothing}` },
+    { head: 'Topic', cell: (topic) => html`<a href="#/topics/${topic.name}"><strong>${topic.displayName || topic.name}</strong></a> ${topic.deadLetters ? badge('dead letters') : nothing}` },
     { head: 'Records', number: true, cell: (topic) => total(topic, 'records', count) },
     { head: 'Written', number: true, hint: 'Records written per second', cell: (topic) => total(topic, 'rate', perSecond) },
     { head: 'Size', number: true, hint: 'On the disk of one replica', cell: (topic) => total(topic, 'bytes', bytes) },

@@ -58,7 +58,8 @@ final class BacklogsCommand implements Callable<Integer> {
     }
 
     private static void printTable(List<Backlog> groups) {
-        Table table = new Table("TOPIC", "GROUP", "KIND", "RECORDS", "OLDEST", "DEAD LETTERS");
+        Table table =
+                new Table("TOPIC", "GROUP", "KIND", "RECORDS", "OLDEST", "DEAD LETTERS", "FINISHED/S", "KNOWN AS");
         for (Backlog one : groups) {
             Duration age = one.oldestAge();
             table.row(
@@ -67,7 +68,9 @@ final class BacklogsCommand implements Callable<Integer> {
                     kind(one),
                     one.records(),
                     age == null ? "-" : TimeSpans.text(Duration.ofSeconds(age.toSeconds())),
-                    one.isQueue() ? one.deadLetters() : "-");
+                    one.isQueue() ? one.deadLetters() : "-",
+                    one.finishedPerSecond() == null ? "?" : Math.round(one.finishedPerSecond()),
+                    one.displayName());
         }
         table.print();
     }

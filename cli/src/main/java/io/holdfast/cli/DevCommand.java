@@ -34,7 +34,8 @@ final class DevCommand implements Callable<Integer> {
             defaultValue = "7400",
             converter = Arguments.Port.class,
             description = "API port. The node also uses the next three ports. Those for Kafka (9092), NATS (4222),"
-                    + " AMQP (5672), STOMP (61613) and MQTT (1883) move with it. Default: ${DEFAULT-VALUE}.")
+                    + " AMQP (5672), STOMP (61613), MQTT (1883) and RabbitMQ's management API (15672)"
+                    + " move with it. Default: ${DEFAULT-VALUE}.")
     int port;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Keep the data in this folder.")

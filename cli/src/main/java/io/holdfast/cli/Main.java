@@ -17,6 +17,7 @@ import io.holdfast.cli.quickstart.QuickstartCommand;
 import io.holdfast.cli.security.CertificateCommand;
 import io.holdfast.cli.security.PermissionCommand;
 import io.holdfast.cli.security.UserCommand;
+import io.holdfast.cli.session.ConnectionCommand;
 import io.holdfast.cli.session.RetainedCommand;
 import io.holdfast.cli.session.SessionCommand;
 import io.holdfast.cli.transaction.TransactionCommand;
@@ -85,6 +86,7 @@ public final class Main extends CommandGroup {
             ExchangeCommand.class,
             DeclaredQueueCommand.class,
             NamespaceCommand.class,
+            ConnectionCommand.class,
             SessionCommand.class,
             RetainedCommand.class,
             ApplyCommand.class,

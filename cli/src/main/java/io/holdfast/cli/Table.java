@@ -20,6 +20,10 @@ public final class Table {
         rows.add(row);
     }
 
+    public boolean hasRows() {
+        return rows.size() > 1;
+    }
+
     public void print() {
         int columns = rows.get(0).length;
         int[] widths = new int[columns];

@@ -107,4 +107,15 @@ public final class ConsumerGroupAdmin {
                 DeleteConsumerGroupRequest.newBuilder().setName(name).build();
         calls.once(ConsumerGroupServiceGrpc::newBlockingStub, service -> service.deleteConsumerGroup(request));
     }
+
+    /** Throws if {@link #create} would refuse the name or the settings, and changes nothing. */
+    public void validate(String name, ConsumerGroupConfig config) {
+        CreateConsumerGroupRequest request = CreateConsumerGroupRequest.newBuilder()
+                .setName(name)
+                .setConfig(ConsumerGroupMessages.toProto(config))
+                .setPlanOnly(true)
+                .build();
+        Plans.check(() -> calls.repeat(
+                ConsumerGroupServiceGrpc::newBlockingStub, service -> service.createConsumerGroup(request)));
+    }
 }

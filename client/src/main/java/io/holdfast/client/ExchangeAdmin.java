@@ -144,6 +144,17 @@ public final class ExchangeAdmin {
         repeat(service -> service.deleteExchange(request));
     }
 
+    /** Throws what {@link #deleteExchange} would throw, and changes nothing. */
+    public void validateExchangeDeletion(String namespace, String name, boolean ifUnused) {
+        DeleteExchangeRequest request = DeleteExchangeRequest.newBuilder()
+                .setNamespace(namespace)
+                .setName(name)
+                .setIfUnused(ifUnused)
+                .setPlanOnly(true)
+                .build();
+        Plans.check(() -> repeat(service -> service.deleteExchange(request)));
+    }
+
     /**
      * Declares a queue. Unless it is temporary, it is a queue group of a topic, which is created if it is missing.
      *
@@ -234,6 +245,18 @@ public final class ExchangeAdmin {
                 .setIfEmpty(ifEmpty)
                 .build();
         return once(service -> service.deleteQueue(request)).getReady();
+    }
+
+    /** Throws what {@link #deleteQueue} would throw, and changes nothing. */
+    public void validateQueueDeletion(String namespace, String name, boolean ifUnused, boolean ifEmpty) {
+        DeleteQueueRequest request = DeleteQueueRequest.newBuilder()
+                .setNamespace(namespace)
+                .setName(name)
+                .setIfUnused(ifUnused)
+                .setIfEmpty(ifEmpty)
+                .setPlanOnly(true)
+                .build();
+        Plans.check(() -> repeat(service -> service.deleteQueue(request)));
     }
 
     public void bind(Binding binding) {

@@ -18,6 +18,8 @@ public record GroupBacklogs(List<Backlog> groups, List<Integer> missingNodes) {
      * @param isQueue whether it is a queue group, and not a consumer group
      * @param oldestAge time since the oldest of the records was appended; null if there are none
      * @param deadLetters those of a queue group that were neither redriven nor purged
+     * @param finishedPerSecond null if it is unknown
+     * @param displayName see {@link QueueGroup}
      */
     public record Backlog(
             boolean isQueue,
@@ -25,5 +27,17 @@ public record GroupBacklogs(List<Backlog> groups, List<Integer> missingNodes) {
             String group,
             long records,
             @Nullable Duration oldestAge,
-            long deadLetters) {}
+            long deadLetters,
+            @Nullable Double finishedPerSecond,
+            String displayName) {
+        public Backlog(
+                boolean isQueue,
+                String topic,
+                String group,
+                long records,
+                @Nullable Duration oldestAge,
+                long deadLetters) {
+            this(isQueue, topic, group, records, oldestAge, deadLetters, null, "");
+        }
+    }
 }

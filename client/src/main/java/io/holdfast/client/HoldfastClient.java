@@ -118,6 +118,11 @@ public final class HoldfastClient implements AutoCloseable {
         return new SessionAdmin(calls);
     }
 
+    /** The connections of all clients of the cluster. */
+    public ConnectionAdmin connections() {
+        return new ConnectionAdmin(calls);
+    }
+
     /** Lists and deletes the retained messages of MQTT. */
     public RetainedAdmin retained() {
         return new RetainedAdmin(calls);

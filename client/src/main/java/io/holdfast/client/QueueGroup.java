@@ -8,5 +8,17 @@ import java.time.Instant;
  * @param id distinguishes the group from earlier and later ones with the same name
  * @param config with the cluster's defaults filled in
  * @param version rises with each change of the settings
+ * @param displayName of its declared queue or Pub/Sub subscription, with the virtual host or project in parentheses; empty if it is neither
  */
-public record QueueGroup(String topic, String name, long id, QueueGroupConfig config, Instant created, long version) {}
+public record QueueGroup(
+        String topic,
+        String name,
+        long id,
+        QueueGroupConfig config,
+        Instant created,
+        long version,
+        String displayName) {
+    public QueueGroup(String topic, String name, long id, QueueGroupConfig config, Instant created, long version) {
+        this(topic, name, id, config, created, version, "");
+    }
+}

@@ -309,4 +309,27 @@ public final class QueueGroupAdmin {
                 .map(QueueGroupMessages::fromProto)
                 .toList();
     }
+
+    /** Throws what {@link #create} would throw, and changes nothing. */
+    public void validate(String topic, String name, QueueGroupConfig config) {
+        CreateQueueGroupRequest request = CreateQueueGroupRequest.newBuilder()
+                .setTopic(topic)
+                .setName(name)
+                .setConfig(QueueGroupMessages.toProto(config))
+                .setPlanOnly(true)
+                .build();
+        Plans.check(() ->
+                calls.repeat(QueueGroupServiceGrpc::newBlockingStub, service -> service.createQueueGroup(request)));
+    }
+
+    /** Throws what {@link #update(String, String, QueueGroupConfig)} would throw, and changes nothing. */
+    public void validateUpdate(String topic, String name, QueueGroupConfig config) {
+        Plans.check(() -> update(UpdateQueueGroupRequest.newBuilder()
+                .setTopic(topic)
+                .setName(name)
+                .setConfig(QueueGroupMessages.toProto(config))
+                .setUpdateMask(QueueGroupMessages.allSettings(config))
+                .setPlanOnly(true)
+                .build()));
+    }
 }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastFailure reason of the last failure; empty if it has not failed, or the consumer gave no reason
  * @param lastFailureTime null if it has not failed
  * @param record null if the log does not have it any more
+ * @param heldFor how long a lease has lasted that does not expire; otherwise null
+ * @param holder the consumer of AMQP, STOMP or MQTT behind the member; null if there is none, or it is unknown
  */
 public record QueuedRecord(
         RecordPlace place,
@@ -25,4 +27,30 @@ public record QueuedRecord(
         @Nullable Duration remaining,
         String lastFailure,
         @Nullable Instant lastFailureTime,
-        @Nullable ReceivedRecord record) {}
+        @Nullable ReceivedRecord record,
+        @Nullable Duration heldFor,
+        @Nullable ConnectedConsumer holder) {
+    public QueuedRecord(
+            RecordPlace place,
+            RecordPhase phase,
+            int deliveryCount,
+            int failureCount,
+            String member,
+            @Nullable Duration remaining,
+            String lastFailure,
+            @Nullable Instant lastFailureTime,
+            @Nullable ReceivedRecord record) {
+        this(
+                place,
+                phase,
+                deliveryCount,
+                failureCount,
+                member,
+                remaining,
+                lastFailure,
+                lastFailureTime,
+                record,
+                null,
+                null);
+    }
+}

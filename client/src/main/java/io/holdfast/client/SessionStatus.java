@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientAddress of the last connection
  * @param disconnectTime null while the client is connected
  * @param expiry how long the session outlives its connection; null if it stays until it is deleted
+ * @param subscriptions -1 if only the client's node knows them, and it did not answer
  */
 public record SessionStatus(
         String clientId,

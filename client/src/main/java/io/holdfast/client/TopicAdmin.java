@@ -128,6 +128,16 @@ public final class TopicAdmin {
         }
     }
 
+    /** Throws what {@link #update(String, TopicConfig)} would throw, and changes nothing. */
+    public void validateUpdate(String name, TopicConfig config) {
+        Plans.check(() -> update(UpdateTopicRequest.newBuilder()
+                .setName(name)
+                .setConfig(TopicMessages.toProto(config))
+                .setUpdateMask(TopicMessages.ALL_SETTINGS)
+                .setPlanOnly(true)
+                .build()));
+    }
+
     private Topic update(UpdateTopicRequest request) {
         return TopicMessages.fromProto(
                 calls.repeat(TopicServiceGrpc::newBlockingStub, service -> service.updateTopic(request))

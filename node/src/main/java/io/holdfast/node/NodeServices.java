@@ -19,6 +19,7 @@ import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
 import io.holdfast.node.monitor.MonitorServices;
+import io.holdfast.node.monitor.TopicFigures;
 import io.holdfast.node.placement.RecoverySteps;
 import io.holdfast.node.queue.QueueServices;
 import io.holdfast.node.request.Forwarder;
@@ -102,6 +103,7 @@ final class NodeServices {
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
+        base.figures.register(new TopicFigures(node));
         base.figures.register(new ProtocolMetrics(node.clients()));
         steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));

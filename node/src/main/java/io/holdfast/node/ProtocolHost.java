@@ -8,6 +8,7 @@ import io.holdfast.node.gateway.ConsumerConnections;
 import io.holdfast.node.gateway.Gateway;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.gateway.RunningGateways;
+import io.holdfast.node.gateway.http.JsonPages;
 import io.holdfast.node.queue.feed.LoggedQueues;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.GrpcDialect;
@@ -106,7 +107,8 @@ public final class ProtocolHost {
                         core.rates(),
                         base.gatewayPorts));
         for (Map.Entry<Setting, Supplier<Gateway>> gateway : gateways.entrySet()) {
-            running.start(gateway.getKey(), gateway.getValue());
+            running.start(
+                    gateway.getKey(), gateway.getValue(), json -> new JsonPages(core.gateway(), logins, json)::serve);
         }
         googleServices.forEach(service -> base.server.addForeign(service, googleDialect));
         if (base.http != null) {

@@ -15,20 +15,21 @@ import io.holdfast.protocols.rabbitmq.channel.DeadLetterPublisher;
 import io.holdfast.protocols.rabbitmq.channel.NodeConsumers;
 import io.holdfast.protocols.rabbitmq.exchange.ExchangeServices;
 import io.holdfast.protocols.rabbitmq.exchange.Topology;
+import io.holdfast.protocols.rabbitmq.management.ManagementGateway;
 import io.holdfast.protocols.rabbitmq.stomp.StompGateway;
 import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Adds AMQP and STOMP to a node, with the exchanges and declared queues of RabbitMQ. */
+/** Adds AMQP, STOMP and the management API to a node, with the exchanges and declared queues of RabbitMQ. */
 public final class RabbitMqPlugin implements ProtocolPlugin {
     private @Nullable DeadLetterPublisher deadLetters;
     private @Nullable Broker broker;
 
     @Override
     public List<Setting> ports() {
-        return List.of(Setting.LISTEN_AMQP_PORT, Setting.LISTEN_STOMP_PORT);
+        return List.of(Setting.LISTEN_AMQP_PORT, Setting.LISTEN_STOMP_PORT, Setting.LISTEN_RABBITMQ_HTTP_PORT);
     }
 
     @Override
@@ -53,6 +54,7 @@ public final class RabbitMqPlugin implements ProtocolPlugin {
         ContentMemory memory = new ContentMemory(core.node().memory().share(MemoryUse.UNCOMMITTED));
         host.addGateway(Setting.LISTEN_AMQP_PORT, () -> new AmqpGateway(core.gateway(), started, memory));
         host.addGateway(Setting.LISTEN_STOMP_PORT, () -> new StompGateway(core.gateway(), started, memory));
+        host.addGateway(Setting.LISTEN_RABBITMQ_HTTP_PORT, () -> new ManagementGateway(core.gateway()));
     }
 
     private Broker.Queues startQueues(ProtocolHost host) {

@@ -13,6 +13,7 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +31,7 @@ final class DeclaredChanges {
     private final Map<String, QueueGroup> queueGroups;
     private final Map<String, ConsumerGroup> consumerGroups;
     private final List<Change> changes = new ArrayList<>();
+    private final Set<String> newTopics = new HashSet<>();
     private int unchanged;
 
     /**
@@ -117,9 +119,10 @@ final class DeclaredChanges {
         String where = "topic " + name;
         Topic present = topics.get(name);
         if (present == null) {
+            newTopics.add(name);
             Runnable check = () -> {
                 checkNo(obstacle);
-                validate(name, config);
+                validate(() -> client.topics().validate(name, config));
             };
             add("create " + where + text(config), check, () -> client.topics().create(name, config));
         } else {
@@ -132,6 +135,7 @@ final class DeclaredChanges {
                 if (config.partitioner() != before.partitioner()) {
                     throw new ImpossibleChangeException("the partitioner of a topic cannot be changed");
                 }
+                validate(() -> client.topics().validateUpdate(name, config));
             };
             update(where, before, config, check, () -> client.topics().update(name, config));
         }
@@ -144,9 +148,9 @@ final class DeclaredChanges {
         }
     }
 
-    private void validate(String name, TopicConfig config) {
+    private static void validate(Runnable check) {
         try {
-            client.topics().validate(name, config);
+            check.run();
         } catch (HoldfastException e) {
             // In a plan, the earlier changes that free these subjects are not made.
             if (e.reason() != ErrorReason.SUBJECT_CLAIMED) {
@@ -165,7 +169,8 @@ final class DeclaredChanges {
         if (present == null) {
             add(
                     "create " + where + text(config),
-                    () -> {},
+                    () -> validateGroup(
+                            topic, config, () -> client.queueGroups().validate(topic, name, config)),
                     () -> client.queueGroups().create(topic, name, config));
         } else {
             QueueGroupConfig changed = config.toBuilder().start(null).build(); // only a new group uses it
@@ -176,8 +181,21 @@ final class DeclaredChanges {
                 if (!Objects.equals(config.filter(), before.filter())) {
                     throw new ImpossibleChangeException("the filter of a queue group cannot be changed");
                 }
+                validateGroup(topic, changed, () -> client.queueGroups().validateUpdate(topic, name, changed));
             };
             update(where, before, changed, check, () -> client.queueGroups().update(topic, name, changed));
+        }
+    }
+
+    /** The topics of a group can be those that an earlier change creates. */
+    private void validateGroup(String topic, QueueGroupConfig config, Runnable check) {
+        try {
+            check.run();
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.TOPIC_NOT_FOUND
+                    || !(newTopics.contains(topic) || newTopics.contains(config.deadLetterTopic()))) {
+                throw e;
+            }
         }
     }
 
@@ -191,7 +209,7 @@ final class DeclaredChanges {
         if (present == null) {
             add(
                     "create " + where + text(config),
-                    () -> {},
+                    () -> client.consumerGroups().validate(name, config),
                     () -> client.consumerGroups().create(name, config));
         } else {
             Runnable refusal = () -> {

@@ -85,7 +85,7 @@ final class ClusterExamination {
         new EngineExamination(findings).run(client.cluster());
         List<Topic> topics = client.topics().list();
         topics(topics, health);
-        queueGroups();
+        queueGroups(new ClientExamination(client.connections(), findings).run());
         consumerGroups();
         new TransactionExamination(
                         findings, client.cluster().describe().answered().now())
@@ -339,11 +339,12 @@ final class ClusterExamination {
         }
     }
 
-    private void queueGroups() {
+    private void queueGroups(boolean listsClients) {
         int looked = 0;
         for (QueueGroup group : client.queueGroups().list()) {
             looked++;
-            String name = "queue group " + group.topic() + "/" + group.name();
+            String stored = "queue group " + group.topic() + "/" + group.name();
+            String name = group.displayName().isEmpty() ? stored : group.displayName() + " (" + stored + ")";
             long ready = 0;
             boolean isUpperBound = false;
             long members = 0;
@@ -361,7 +362,12 @@ final class ClusterExamination {
             }
             if (group.config().paused()) {
                 findings.warning(name + " is paused", "holdfast queue resume starts it again");
-            } else if (ready > 0 && members == 0) {
+            } else if (ready > 0
+                    && members == 0
+                    && !(listsClients
+                            && client.connections()
+                                    .hasConsumers(group.topic(), group.name())
+                                    .orElse(true))) {
                 findings.warning(
                         name + " has " + (isUpperBound ? "up to " : "") + ready + " records ready, but no members",
                         "start its consumers");
@@ -391,6 +397,7 @@ final class ClusterExamination {
             long lag = described.partitions().stream()
                     .mapToLong(ConsumerGroupDescription.Partition::lag)
                     .sum();
+            ClientExamination.members(described, findings);
             if (described.members().isEmpty() && lag > 0) {
                 findings.warning(
                         "consumer group " + group.name() + " has no members and is " + lag + " records behind",

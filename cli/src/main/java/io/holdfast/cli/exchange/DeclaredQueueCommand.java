@@ -111,7 +111,9 @@ public final class DeclaredQueueCommand extends CommandGroup {
             @Option(names = "--plan", description = "Only print what would change.") boolean plan) {
         try (HoldfastClient client = connect.connect()) {
             DeclaredQueue queue = client.exchanges().queue(namespace.name(), name); // reports a wrong name
-            if (!plan) {
+            if (plan) {
+                client.exchanges().validateQueueDeletion(namespace.name(), name, ifUnused, ifEmpty);
+            } else {
                 client.exchanges().deleteQueue(namespace.name(), name, ifUnused, ifEmpty);
             }
             Output.line((plan ? "would delete" : "deleted") + " queue " + namespace.of(name) + ": "

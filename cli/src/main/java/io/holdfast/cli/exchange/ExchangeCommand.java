@@ -175,7 +175,9 @@ public final class ExchangeCommand extends CommandGroup {
                             || (one.destinationType() == DestinationType.EXCHANGE
                                     && one.destination().equals(name)))
                     .count();
-            if (!plan) {
+            if (plan) {
+                cluster.validateExchangeDeletion(namespace.name(), name, ifUnused);
+            } else {
                 cluster.deleteExchange(namespace.name(), name, ifUnused);
             }
             Output.line((plan ? "would delete" : "deleted") + " exchange " + namespace.of(name) + ": " + bindings

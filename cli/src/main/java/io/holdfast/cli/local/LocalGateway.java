@@ -9,7 +9,8 @@ public enum LocalGateway {
     NATS(Setting.LISTEN_NATS_PORT, 4222, "NATS clients"),
     AMQP(Setting.LISTEN_AMQP_PORT, 5672, "AMQP clients"),
     STOMP(Setting.LISTEN_STOMP_PORT, 61613, "STOMP clients"),
-    MQTT(Setting.LISTEN_MQTT_PORT, 1883, "MQTT clients");
+    MQTT(Setting.LISTEN_MQTT_PORT, 1883, "MQTT clients"),
+    RABBITMQ_HTTP(Setting.LISTEN_RABBITMQ_HTTP_PORT, 15672, "RabbitMQ's management API");
 
     private static final int USUAL_API_PORT = 7400;
     private static final int UNPRIVILEGED_PORT_MIN = 1_024;

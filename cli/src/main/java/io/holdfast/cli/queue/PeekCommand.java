@@ -9,6 +9,7 @@ import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.RecordText;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.TimeSpans;
+import io.holdfast.client.ConnectedConsumer;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.PeekSettings;
 import io.holdfast.client.QueuedPage;
@@ -101,18 +102,28 @@ public final class PeekCommand implements Callable<Integer> {
                 "RECORD", "STATE", "REMAINING", "DELIVERED", "FAILED", "MEMBER", "KEY", "VALUE", "LAST FAILURE");
         for (QueuedRecord queued : records) {
             ReceivedRecord record = queued.record();
+            ConnectedConsumer holder = queued.holder();
             table.row(
                     queued.place().partition() + "@" + queued.place().offset(),
                     state(queued),
-                    queued.remaining() == null ? "" : TimeSpans.text(queued.remaining()),
+                    remaining(queued),
                     queued.deliveryCount(),
                     queued.failureCount(),
-                    queued.member(),
+                    holder == null
+                            ? queued.member()
+                            : holder.name() + "@" + holder.client().address(),
                     RecordText.brief(record == null ? null : record.key()),
                     RecordText.brief(record == null ? null : record.value()),
                     queued.lastFailure());
         }
         table.print();
+    }
+
+    private static String remaining(QueuedRecord queued) {
+        if (queued.heldFor() != null) {
+            return "held:" + TimeSpans.text(queued.heldFor().withNanos(0));
+        }
+        return queued.remaining() == null ? "" : TimeSpans.text(queued.remaining());
     }
 
     private static String state(QueuedRecord queued) {
@@ -134,6 +145,13 @@ public final class PeekCommand implements Callable<Integer> {
             object.put("last_failure", queued.lastFailure());
             if (queued.remaining() != null) {
                 object.put("remaining_ms", queued.remaining().toMillis());
+            }
+            if (queued.heldFor() != null) {
+                object.put("held_ms", queued.heldFor().toMillis());
+            }
+            if (queued.holder() != null) {
+                object.put("consumer", queued.holder().name())
+                        .put("connection", queued.holder().client().connectionId());
             }
             lines.add(json.writeValueAsString(object));
         }

@@ -115,7 +115,7 @@ public abstract class QueueGroupCommand extends CommandGroup {
                             description = "Only groups of this topic.")
                     String topic) {
         try (HoldfastClient client = connect.connect()) {
-            Table table = new Table("TOPIC", "GROUP", "ORDER", "LEASE", "FAILURES", "PAUSED");
+            Table table = new Table("TOPIC", "GROUP", "ORDER", "LEASE", "FAILURES", "PAUSED", "KNOWN AS");
             for (QueueGroup group : client.queueGroups().list(topic)) {
                 QueueGroupConfig config = group.config();
                 table.row(
@@ -124,7 +124,8 @@ public abstract class QueueGroupCommand extends CommandGroup {
                         order(config),
                         TimeSpans.text(config.lease()),
                         config.unlimitedFailures() ? "unlimited" : config.failuresMax(),
-                        config.paused() ? "yes" : "");
+                        config.paused() ? "yes" : group.displayName().isEmpty() ? "" : "no",
+                        group.displayName());
             }
             table.print();
         }

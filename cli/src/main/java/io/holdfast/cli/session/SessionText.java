@@ -32,7 +32,7 @@ final class SessionText {
                 since(session),
                 session.isConnected() ? session.node() : "-",
                 session.expiry() == null ? "never" : TimeSpans.text(session.expiry()),
-                session.subscriptions());
+                session.subscriptions() < 0 ? "?" : session.subscriptions());
     }
 
     private static Instant since(SessionStatus session) {
@@ -56,7 +56,11 @@ final class SessionText {
             Output.line("in flight: " + described.unacknowledged() + " messages to the client, "
                     + described.unreleased() + " from it");
         }
-        printSubscriptions(described.subscriptions());
+        if (session.subscriptions() < 0) {
+            Output.line("its subscriptions are unknown: only node " + session.node() + " has them");
+        } else {
+            printSubscriptions(described.subscriptions());
+        }
         printPositions(described.positions());
     }
 

@@ -1,4 +1,4 @@
-/** The commands for the sessions and retained messages of MQTT. */
+/** The commands for connections, and for the sessions and retained messages of MQTT. */
 @NullMarked
 package io.holdfast.cli.session;
 

@@ -46,6 +46,8 @@ public final class MetricMessages {
                 backlog.getGroup(),
                 backlog.getRecords(),
                 backlog.hasOldestAge() ? CommonMessages.fromProto(backlog.getOldestAge()) : null,
-                backlog.getDeadLetters());
+                backlog.getDeadLetters(),
+                backlog.hasFinishedPerSecond() ? backlog.getFinishedPerSecond() : null,
+                backlog.getDisplayName());
     }
 }

@@ -74,7 +74,8 @@ public final class QueueGroupMessages {
                 group.getGroupId(),
                 fromProto(group.getConfig()),
                 CommonMessages.fromProto(group.getCreated()),
-                group.getVersion());
+                group.getVersion(),
+                group.getDisplayName());
     }
 
     private static QueueGroupConfig fromProto(QueueConfig config) {
@@ -316,7 +317,9 @@ public final class QueueGroupMessages {
                 CommonMessages.ifSet(queued.hasRemaining(), queued.getRemaining()),
                 queued.getLastFailure(),
                 queued.hasLastFailureTime() ? CommonMessages.fromProto(queued.getLastFailureTime()) : null,
-                queued.hasRecord() ? RecordMessages.fromProto(topic, queued.getRecord()) : null);
+                queued.hasRecord() ? RecordMessages.fromProto(topic, queued.getRecord()) : null,
+                CommonMessages.ifSet(queued.hasHeldFor(), queued.getHeldFor()),
+                queued.hasHolder() ? ConnectionMessages.consumer(queued.getHolder()) : null);
     }
 
     public static ParkedPlace toProto(RecordPlace place) {

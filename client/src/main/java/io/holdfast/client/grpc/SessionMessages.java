@@ -53,7 +53,7 @@ public final class SessionMessages {
                 CommonMessages.fromProto(session.getConnectTime()),
                 session.hasDisconnectTime() ? CommonMessages.fromProto(session.getDisconnectTime()) : null,
                 session.hasExpiry() ? CommonMessages.fromProto(session.getExpiry()) : null,
-                session.getSubscriptionCount(),
+                session.getSubscriptionsUnknown() ? -1 : session.getSubscriptionCount(),
                 session.hasWill() ? will(session.getWill()) : null);
     }
 
@@ -62,7 +62,7 @@ public final class SessionMessages {
                 will.getSubject(), CommonMessages.fromProto(will.getDelay()), will.getQos(), will.getRetain());
     }
 
-    private static SessionDescription.Filter filter(SessionSubscription subscription) {
+    static SessionDescription.Filter filter(SessionSubscription subscription) {
         return new SessionDescription.Filter(
                 subscription.getName(),
                 List.copyOf(subscription.getFiltersList()),

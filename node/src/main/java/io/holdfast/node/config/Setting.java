@@ -24,6 +24,7 @@ public enum Setting {
     LISTEN_AMQP_PORT("listen.amqp-port", "0"),
     LISTEN_STOMP_PORT("listen.stomp-port", "0"),
     LISTEN_MQTT_PORT("listen.mqtt-port", "0"),
+    LISTEN_RABBITMQ_HTTP_PORT("listen.rabbitmq-http-port", "0"),
     ADVERTISE_API("advertise.api", ""),
     ADVERTISE_KAFKA("advertise.kafka", ""),
     ADVERTISE_NATS("advertise.nats", ""),

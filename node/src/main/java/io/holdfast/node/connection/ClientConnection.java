@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection in the registry. Any thread; no method blocks. */
@@ -39,6 +40,7 @@ public final class ClientConnection {
     /** Null if the protocol has no notice. */
     private volatile @Nullable Consumer<String> closeNotice;
 
+    private volatile IntSupplier channelCount = () -> 0;
     private volatile boolean callsApi = true;
     /** Since when bytes have waited for the client without progress; 0 if none do. */
     private volatile long unreadSinceMs;
@@ -114,7 +116,11 @@ public final class ClientConnection {
         set(identity.getLibrary(), shortened(library.strip()), ClientIdentity.Builder::setLibrary);
     }
 
-    public void setNamespace(String namespace) {
+    /** For AMQP and STOMP. */
+    public void setSession(String namespace, IntSupplier channels) {
+        if (registry != null) {
+            channelCount = channels;
+        }
         set(identity.getNamespace(), namespace, ClientIdentity.Builder::setNamespace);
     }
 
@@ -209,6 +215,7 @@ public final class ClientConnection {
                 .setDelivered(traffic.delivered().status())
                 .setConsumerCount((int) held.getCount())
                 .setSubscriptionCount(consumers.subscriptionCount())
+                .setChannelCount(channelCount.getAsInt())
                 .setMoreConsumers(consumers.isIncomplete(nowMs));
         if (held.getMin() != HeldRecords.UNKNOWN && !status.getMoreConsumers()) {
             status.setHeld(held.getSum());

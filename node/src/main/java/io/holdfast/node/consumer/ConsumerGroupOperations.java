@@ -178,6 +178,11 @@ final class ConsumerGroupOperations {
             RequestContext context, CreateConsumerGroupRequest request) {
         GroupNames.checkGroup(request.getName());
         ConsumerGroupConfig config = ConsumerGroupRequests.complete(request.getConfig());
+        if (request.getPlanOnly()) {
+            return CompletableFuture.completedFuture(CreateConsumerGroupResponse.newBuilder()
+                    .setHeader(headers.header())
+                    .build());
+        }
         return shards.forMember(context, request.getName())
                 .thenCompose(shard -> atLeader(
                         context,

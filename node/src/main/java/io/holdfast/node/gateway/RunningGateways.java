@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +41,23 @@ public final class RunningGateways implements Closeable {
         this.ports = ports;
     }
 
-    /** Starts a gateway and opens its port, unless the port is off. */
-    public void start(Setting setting, Supplier<Gateway> start) throws IOException {
+    /**
+     * Starts a gateway and opens its port, unless the port is off.
+     *
+     * @param http gives the handler of new connections, if the gateway uses HTTP
+     */
+    public void start(Setting setting, Supplier<Gateway> start, Function<JsonGateway, Consumer<ClientSocket>> http)
+            throws IOException {
         String name = setting.gateway();
         int port = ports.config().gatewayPort(name);
         if (port > 0) {
             Gateway gateway = start.get();
             gateways.put(name, gateway);
-            open.add(ports.open(name, port, setting, socket -> serve(gateway, socket)));
+            open.add(ports.open(
+                    name,
+                    port,
+                    setting,
+                    gateway instanceof JsonGateway json ? http.apply(json) : socket -> serve(gateway, socket)));
         }
     }
 

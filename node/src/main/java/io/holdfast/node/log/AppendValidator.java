@@ -126,8 +126,7 @@ public final class AppendValidator {
         CompletableFuture<AppendResult> answer = new CompletableFuture<>();
         result.whenComplete((stored, failure) -> {
             if (failure == null) {
-                metrics.appendRecords.mark(records);
-                metrics.appendBytes.mark(size);
+                metrics.appended(group.topicId(), records, size);
                 metrics.appendLatency.update(System.nanoTime() - started, TimeUnit.NANOSECONDS);
                 closing.confirm(group, stored, answer);
             } else {

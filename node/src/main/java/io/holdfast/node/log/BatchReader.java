@@ -38,7 +38,7 @@ public final class BatchReader {
                 batch.position(batch.position() + entry.batchBytes());
             }
         }
-        metrics.readBytes.mark(slice.bytes().remaining());
+        metrics.read(replica.group().group().topicId(), slice.bytes().remaining());
         return new LogSlice(slice.batches(), slice.bytes(), Math.max(offset, Math.min(until, slice.nextOffset())));
     }
 }

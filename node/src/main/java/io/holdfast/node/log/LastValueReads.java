@@ -88,7 +88,7 @@ final class LastValueReads {
                 ReadLastValuesResponse.newBuilder().setNextOffset(from.asOf());
         for (FoundRecord found : page.records()) {
             response.addRecords(RecordConversion.toApi(group.partition(), found));
-            node.metrics().readBytes.mark(found.record().sizeInBytes());
+            node.metrics().read(group.topicId(), found.record().sizeInBytes());
         }
         Position next = page.next();
         if (next != null) {

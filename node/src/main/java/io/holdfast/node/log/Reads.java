@@ -403,7 +403,7 @@ public final class Reads {
                     recordsMax,
                     bytesMax);
             response.addAllRecords(found.records());
-            found.records().forEach(record -> metrics.readBytes.mark(record.getSerializedSize()));
+            found.records().forEach(record -> metrics.read(group.topicId(), record.getSerializedSize()));
             next = found.nextOffset();
         } else if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
             LogSlice slice = batches.read(replica, offset, until, bytesMax, memory);
@@ -418,7 +418,7 @@ public final class Reads {
                     RecordConversion.decode(slice, group.partition(), offset, until, recordsMax, bytesMax);
             response.addAllRecords(decoded.records());
             next = decoded.nextOffset();
-            metrics.readBytes.mark(slice.bytes().remaining());
+            metrics.read(group.topicId(), slice.bytes().remaining());
         }
         long highWatermark = isolation.end(replica);
         ByteString token = request.getConsistency().hasSessionToken()

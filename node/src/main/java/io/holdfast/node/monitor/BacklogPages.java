@@ -58,11 +58,21 @@ final class BacklogPages {
         return page;
     }
 
-    private static GroupBacklog sum(GroupBacklog one, GroupBacklog other) {
+    static GroupBacklog sum(GroupBacklog one, GroupBacklog other) {
         GroupBacklog.Builder sum = one.toBuilder()
                 .setRecords(one.getRecords() + other.getRecords())
+                .setPartitions(one.getPartitions() + other.getPartitions())
+                .setLeased(one.getLeased() + other.getLeased())
+                .setWaiting(one.getWaiting() + other.getWaiting())
+                .setStalledSeconds(Math.max(one.getStalledSeconds(), other.getStalledSeconds()))
                 .setParked(one.getParked() + other.getParked())
                 .setDeadLetters(one.getDeadLetters() + other.getDeadLetters());
+        if (one.hasProducedPerSecond() && other.hasProducedPerSecond()) {
+            sum.setProducedPerSecond(one.getProducedPerSecond() + other.getProducedPerSecond())
+                    .setFinishedPerSecond(one.getFinishedPerSecond() + other.getFinishedPerSecond());
+        } else {
+            sum.clearProducedPerSecond().clearFinishedPerSecond();
+        }
         boolean isOlder = other.hasOldestAge()
                 && (!one.hasOldestAge() || Durations.compare(other.getOldestAge(), one.getOldestAge()) > 0);
         return isOlder ? sum.setOldestAge(other.getOldestAge()).build() : sum.build();

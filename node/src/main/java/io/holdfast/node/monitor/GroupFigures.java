@@ -3,6 +3,7 @@ package io.holdfast.node.monitor;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
+import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
@@ -11,6 +12,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.queue.KeptLetters;
+import io.holdfast.node.request.DisplayNames;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.record.WallClock;
@@ -73,7 +75,16 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
      * @param dead dead records that were not redriven
      * @param deadPending those of them that are not in the dead-letter topic yet
      */
-    private record Backlog(long from, long records, long oldestMs, long dead, long deadPending, long parked) {
+    private record Backlog(
+            long from,
+            long records,
+            long oldestMs,
+            long dead,
+            long deadPending,
+            long parked,
+            long leased,
+            long waiting,
+            BacklogRates rates) {
         Backlog plus(Backlog other) {
             return new Backlog(
                     0,
@@ -81,7 +92,10 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
                     Math.min(oldestMs, other.oldestMs),
                     dead + other.dead,
                     deadPending + other.deadPending,
-                    parked + other.parked);
+                    parked + other.parked,
+                    leased + other.leased,
+                    waiting + other.waiting,
+                    rates.plus(other.rates));
         }
     }
 
@@ -163,7 +177,20 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         long records = counts.getReady() + counts.getLeased() + counts.getWaiting() + counts.getParked();
         long oldestMs = oldestMs(replica, counts.getFloor(), records, before);
         return new Backlog(
-                counts.getFloor(), records, oldestMs, counts.getDead(), counts.getDeadPending(), counts.getParked());
+                counts.getFloor(),
+                records,
+                oldestMs,
+                counts.getDead(),
+                counts.getDeadPending(),
+                counts.getParked(),
+                counts.getLeased(),
+                counts.getWaiting(),
+                // With a filter, the end of the log does not tell how many records have arrived for the group.
+                rates(
+                        replica,
+                        counts.getEnd(),
+                        records,
+                        GroupFilter.of(group.getConfig()).isSelective() ? null : before));
     }
 
     private static Backlog ofStream(PartitionReplica replica, ConsumerGroupPositions group, @Nullable Backlog before)
@@ -173,7 +200,28 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
                 .offsetOf(Positions.start(group, replica.group().group().partition()));
         long from = Math.max(replica.log().startOffset(), Math.min(begin, end));
         long records = replica.log().skipped().used(from, end);
-        return new Backlog(from, records, oldestMs(replica, from, records, before), 0, 0, 0);
+        return new Backlog(
+                from,
+                records,
+                oldestMs(replica, from, records, before),
+                0,
+                0,
+                0,
+                0,
+                0,
+                rates(replica, end, records, before));
+    }
+
+    private static BacklogRates rates(PartitionReplica replica, long end, long records, @Nullable Backlog before) {
+        long nanos = System.nanoTime();
+        return before == null
+                ? BacklogRates.unknown(end, nanos)
+                : before.rates.next(
+                        end,
+                        nanos,
+                        replica.log().skipped().used(Math.min(before.rates.end(), end), end),
+                        before.records,
+                        records);
     }
 
     /** The append time is read from disk, but only once for each record. */
@@ -215,7 +263,15 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
                 .setTopic(name.topic)
                 .setGroup(name.group)
                 .setRecords(backlog.records)
+                .setLeased(backlog.leased)
+                .setWaiting(backlog.waiting)
                 .setParked(backlog.parked);
+        backlog.rates.addTo(answer);
+        GroupRow group =
+                name.kind == GroupKind.GROUP_KIND_QUEUE ? state.image().groups().get(name.topic, name.group) : null;
+        if (group != null) {
+            answer.setDisplayName(DisplayNames.of(state.image(), group));
+        }
         if (backlog.oldestMs < Long.MAX_VALUE) {
             answer.setOldestAge(Durations.fromMillis(Math.max(0, nowMs - backlog.oldestMs)));
         }

@@ -1,5 +1,6 @@
 package io.holdfast.node.monitor;
 
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
@@ -10,6 +11,8 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.GetBacklogHistoryRequest;
+import io.holdfast.v1.GetBacklogHistoryResponse;
 import io.holdfast.v1.GetMetricHistoryRequest;
 import io.holdfast.v1.GetMetricHistoryResponse;
 import io.holdfast.v1.ListBacklogsRequest;
@@ -20,6 +23,7 @@ import io.holdfast.v1.ResourceType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Measures the metrics of this node regularly, and answers MetricService for all nodes. Any thread. */
 public final class MonitorServices implements AutoCloseable {
@@ -30,6 +34,7 @@ public final class MonitorServices implements AutoCloseable {
     private final NodeContext node;
     private final GroupFigures groups;
     private final MetricHistory history;
+    private final BacklogHistory backlogs = new BacklogHistory();
     private final RepeatedTask measuring;
     private final RepeatedTask sampling;
 
@@ -37,8 +42,7 @@ public final class MonitorServices implements AutoCloseable {
         this.node = node;
         this.groups = groups;
         history = new MetricHistory(node.metrics().registry(), System::nanoTime);
-        measuring =
-                new RepeatedTask(() -> history.measure(WallClock.millis()), MEASURE_MS, node.executor(), node.timer());
+        measuring = new RepeatedTask(this::measure, MEASURE_MS, node.executor(), node.timer());
         sampling =
                 new RepeatedTask(node.clients()::sample, ConnectionRegistry.SAMPLE_MS, node.executor(), node.timer());
         node.api().add(new ClusterClients(node).service());
@@ -46,6 +50,40 @@ public final class MonitorServices implements AutoCloseable {
                 .add(ApiService.of(MetricServiceGrpc.getServiceDescriptor())
                         .unary(MetricServiceGrpc.getGetMetricHistoryMethod(), this::getMetricHistory)
                         .unary(MetricServiceGrpc.getListBacklogsMethod(), this::listBacklogs)
+                        .unary(MetricServiceGrpc.getGetBacklogHistoryMethod(), this::getBacklogHistory)
+                        .build());
+    }
+
+    private void measure() {
+        history.measure(WallClock.millis());
+        backlogs.add(WallClock.millis(), () -> groups.backlogs((topic, group) -> true));
+    }
+
+    private CompletableFuture<GetBacklogHistoryResponse> getBacklogHistory(
+            RequestContext context, GetBacklogHistoryRequest request) {
+        int partitions = node.state().topic(request.getTopic()).getAssignmentsCount();
+        GroupRow group = node.state().image().groups().get(request.getTopic(), request.getGroup());
+        long createdMs = group == null ? Long.MAX_VALUE : group.getCreatedMs();
+        Supplier<GetBacklogHistoryResponse> local = () -> GetBacklogHistoryResponse.newBuilder()
+                .addAllSamples(backlogs.of(request.getTopic(), request.getGroup()).stream()
+                        .filter(one -> Headers.millis(one.getTime()) >= createdMs)
+                        .toList())
+                .build();
+        if (context.isForwarded()) {
+            return CompletableFuture.completedFuture(local.get());
+        }
+        return node.forwarder()
+                .runOnEach(
+                        context,
+                        local,
+                        other -> MetricServiceGrpc.newFutureStub(other)
+                                .withDeadlineAfter(NODE_MS_MAX, TimeUnit.MILLISECONDS)
+                                .getBacklogHistory(request),
+                        failure -> GetBacklogHistoryResponse.getDefaultInstance())
+                .thenApply(answers -> GetBacklogHistoryResponse.newBuilder()
+                        .setHeader(node.headers().header())
+                        .addAllSamples(BacklogHistory.sums(
+                                answers.values().stream().flatMap(one -> one.getSamplesList().stream()), partitions))
                         .build());
     }
 

@@ -6,6 +6,8 @@ import io.holdfast.consensus.filter.HeaderFilter;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataCommands;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.CreateGroupCommand;
@@ -26,12 +28,15 @@ import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.UpdateMask;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.SubscriptionEntry;
 import io.holdfast.v1.UpdateQueueGroupRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +48,8 @@ final class QueueGroupDirectory {
     private static final int GROUPS_PER_TOPIC_MAX = 1000;
 
     private final ClusterState state;
+    private final NodeContext node;
+    private final boolean isPlan;
     private final MetadataClient metadata;
     private final AccessControl access;
     private final PushHosts pushHosts;
@@ -51,12 +58,26 @@ final class QueueGroupDirectory {
 
     /** @param ends finds the end offset of each partition of a topic */
     QueueGroupDirectory(NodeContext node, BiFunction<RequestContext, TopicRow, CompletableFuture<List<Long>>> ends) {
+        this(node, ends, false);
+    }
+
+    private QueueGroupDirectory(
+            NodeContext node,
+            BiFunction<RequestContext, TopicRow, CompletableFuture<List<Long>>> ends,
+            boolean isPlan) {
+        this.node = node;
+        this.isPlan = isPlan;
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
         this.pushHosts = node.config().pushHosts();
         this.memory = node.memory().state();
         this.ends = ends;
+    }
+
+    /** With {@code planOnly}, a directory that runs all checks of a change, and stores nothing. */
+    QueueGroupDirectory planning(boolean planOnly) {
+        return planOnly ? new QueueGroupDirectory(node, ends, true) : this;
     }
 
     /** @throws Refusal if the topic or group does not exist */
@@ -268,21 +289,36 @@ final class QueueGroupDirectory {
 
     private CompletableFuture<MetadataReply> submit(
             RequestContext context, String topic, String name, MetadataCommand command) {
-        return metadata.submit(command, context.left()).thenCompose(reply -> {
-            if (reply.getResult() == MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND) {
-                throw Refusal.of(
-                        ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND,
-                        reply.getMessage().isEmpty()
-                                ? "create topic '" + topic + "' first: it does not exist"
-                                : reply.getMessage());
-            }
-            if (reply.getResult() == MetadataResult.METADATA_RESULT_INVALID) {
-                throw Refusal.invalid(reply.getMessage());
-            }
-            if (reply.getResult() == MetadataResult.METADATA_RESULT_GROUP_NOT_FOUND) {
-                throw notFound(topic, name);
-            }
-            return metadata.appliedEverywhere(reply.getIndex()).thenApply(ok -> reply);
-        });
+        return (isPlan
+                        ? metadata.current(context.left()).thenApply(image -> plan(image, command))
+                        : metadata.submit(command, context.left()))
+                .thenCompose(reply -> {
+                    if (reply.getResult() == MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND) {
+                        throw Refusal.of(
+                                ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND,
+                                reply.getMessage().isEmpty()
+                                        ? "create topic '" + topic + "' first: it does not exist"
+                                        : reply.getMessage());
+                    }
+                    if (reply.getResult() == MetadataResult.METADATA_RESULT_INVALID) {
+                        throw Refusal.invalid(reply.getMessage());
+                    }
+                    if (reply.getResult() == MetadataResult.METADATA_RESULT_GROUP_NOT_FOUND) {
+                        throw notFound(topic, name);
+                    }
+                    return isPlan
+                            ? CompletableFuture.completedFuture(reply)
+                            : metadata.appliedEverywhere(reply.getIndex()).thenApply(ok -> reply);
+                });
+    }
+
+    private static MetadataReply plan(MetadataImage image, MetadataCommand command) {
+        MetadataReply.Builder reply = MetadataReply.newBuilder();
+        try {
+            MetadataCommands.apply(image, image.version() + 1, WallClock.millis(), command, reply);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a version knows its own commands", e);
+        }
+        return reply.build();
     }
 }

@@ -124,7 +124,8 @@ public final class QueueGroupOperations {
 
     private CompletableFuture<CreateQueueGroupResponse> createQueueGroup(
             RequestContext context, CreateQueueGroupRequest request) {
-        return groups.create(
+        return groups.planning(request.getPlanOnly())
+                .create(
                         context,
                         request.getTopic(),
                         request.getName(),
@@ -132,16 +133,17 @@ public final class QueueGroupOperations {
                         request.hasEntry() ? request.getEntry() : null)
                 .thenApply(group -> CreateQueueGroupResponse.newBuilder()
                         .setHeader(headers.header())
-                        .setGroup(toApi(group))
+                        .setGroup(named(group))
                         .build());
     }
 
     private CompletableFuture<UpdateQueueGroupResponse> updateQueueGroup(
             RequestContext context, UpdateQueueGroupRequest request) {
-        return groups.update(context, request)
+        return groups.planning(request.getPlanOnly())
+                .update(context, request)
                 .thenApply(group -> UpdateQueueGroupResponse.newBuilder()
                         .setHeader(headers.header())
-                        .setGroup(toApi(group))
+                        .setGroup(named(group))
                         .build());
     }
 

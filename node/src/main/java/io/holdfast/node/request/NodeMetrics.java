@@ -14,12 +14,13 @@ import java.util.Map;
 public final class NodeMetrics {
     private final MetricRegistry registry;
     public final Timer appendLatency;
-    public final Meter appendRecords;
-    public final Meter appendBytes;
-    public final Meter readBytes;
+    private final Meter appendRecords;
+    private final Meter appendBytes;
+    private final Meter readBytes;
     public final Counter readStreams;
     public final Counter responseBufferBytes;
     public final Counter publishStreams;
+    public final TopicTraffic topics = new TopicTraffic();
     final Counter forwarded;
     private final Map<ErrorReason, Counter> refusals = new EnumMap<>(ErrorReason.class);
 
@@ -48,6 +49,19 @@ public final class NodeMetrics {
 
     public MetricRegistry registry() {
         return registry;
+    }
+
+    public void appended(long topicId, long records, long bytes) {
+        appendRecords.mark(records);
+        appendBytes.mark(bytes);
+        TopicTraffic.Counts topic = topics.of(topicId);
+        topic.appendedRecords().add(records);
+        topic.appendedBytes().add(bytes);
+    }
+
+    public void read(long topicId, long bytes) {
+        readBytes.mark(bytes);
+        topics.of(topicId).readBytes().add(bytes);
     }
 
     public void refused(ErrorReason reason) {

@@ -267,6 +267,7 @@ final class AccessTable {
         put(ScrubServiceGrpc.getGetScrubStatusMethod(), cluster(ACTION_DESCRIBE));
         put(ScrubServiceGrpc.getStartScrubMethod(), cluster(ACTION_OPERATE));
         put(MetricServiceGrpc.getGetMetricHistoryMethod(), cluster(ACTION_DESCRIBE));
+        put(MetricServiceGrpc.getGetBacklogHistoryMethod(), one -> seeing(one.getTopic(), one.getGroup()));
         put(MetricServiceGrpc.getListBacklogsMethod(), showsOnlyWhatTheCallerMaySee());
 
         put(SecurityServiceGrpc.getCreateUserMethod(), cluster(ACTION_ALTER));

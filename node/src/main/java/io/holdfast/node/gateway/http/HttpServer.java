@@ -62,16 +62,17 @@ public final class HttpServer implements Closeable {
                         config.security().isEnforced(),
                         executor),
                 new StaticFiles());
-        port = ports.open(PROTOCOL, config.httpPort(), Setting.LISTEN_HTTP_PORT, socket -> connect(socket, pages));
+        port = ports.open(
+                PROTOCOL, config.httpPort(), Setting.LISTEN_HTTP_PORT, socket -> connect(socket, pages, executor));
     }
 
     /** Serves a new connection of the gRPC port, with the encryption and the limits of this port. On its event loop. */
     public void acceptFromGrpcPort(Channel channel) {
         port.adopt(channel);
-        connect(ports.socket(channel, PROTOCOL), new GrpcPortPages(pages));
+        connect(ports.socket(channel, PROTOCOL), new GrpcPortPages(pages), executor);
     }
 
-    private void connect(ClientSocket socket, Pages served) {
+    static void connect(ClientSocket socket, Pages served, Executor executor) {
         HttpDecoderConfig limits = new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_CHARACTERS_MAX)
                 .setMaxHeaderSize(HEADER_CHARACTERS_MAX);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.message.TypedValues;
+import io.holdfast.protocols.rabbitmq.channel.Broker;
 import io.holdfast.v1.TypedValue;
 import io.netty.buffer.Unpooled;
 import java.util.LinkedHashMap;
@@ -20,12 +21,10 @@ final class AmqpHandshake {
 
     private static final int HEARTBEAT_SECONDS = 60;
     /**
-     * Clients choose their features by these two. Celery, for example, asks only RabbitMQ for a prefetch of the whole channel. The property
+     * Clients choose their features by it. Celery, for example, asks only RabbitMQ for a prefetch of the whole channel. The property
      * {@code platform} names Holdfast.
      */
     private static final String PRODUCT = "RabbitMQ";
-
-    private static final String VERSION = "3.13.0";
 
     private static final String MECHANISMS = "PLAIN AMQPLAIN EXTERNAL";
     private static final List<String> CAPABILITIES = List.of(
@@ -98,7 +97,7 @@ final class AmqpHandshake {
         properties.put("cluster_name", TypedValues.of(clusterId));
         properties.put("platform", TypedValues.of("Holdfast"));
         properties.put("product", TypedValues.of(PRODUCT));
-        properties.put("version", TypedValues.of(VERSION));
+        properties.put("version", TypedValues.of(Broker.RABBITMQ_VERSION));
         AmqpFrameWriter out =
                 AmqpOutput.method(0, AmqpMethod.CONNECTION_START).octet(0).octet(9);
         return FieldTables.write(out, properties)

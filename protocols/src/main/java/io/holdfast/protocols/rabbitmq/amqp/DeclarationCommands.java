@@ -4,16 +4,15 @@ import com.google.common.base.CharMatcher;
 import io.holdfast.protocols.rabbitmq.amqp.AmqpErrors.Named;
 import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations;
 import io.holdfast.protocols.rabbitmq.channel.BrokerDeclarations.Declared;
+import io.holdfast.protocols.rabbitmq.channel.ExchangeTypes;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.Exchange;
-import io.holdfast.v1.ExchangeType;
 import io.holdfast.v1.QueueDeclaration;
 import java.util.concurrent.CompletableFuture;
 
 /** Translates the methods of the classes exchange and queue for one AMQP channel. On the event loop. */
 final class DeclarationCommands {
     private static final CharMatcher LINE_ENDS = CharMatcher.anyOf("\r\n");
-    private static final String DELAYED = "x-delayed-message";
 
     private final int number;
     private final AmqpContext context;
@@ -64,28 +63,12 @@ final class DeclarationCommands {
     }
 
     private static Exchange exchange(String name, MethodFields.DeclareExchange declare) {
-        return Exchange.newBuilder()
+        return ExchangeTypes.of(declare.type(), declare.arguments(), AmqpError::precondition)
                 .setName(name)
-                .setType(type(declare.type()))
-                .setDelayed(declare.type().equals(DELAYED))
-                .putAllArguments(declare.arguments())
                 .setDurable(declare.isDurable())
                 .setAutoDelete(declare.isAutoDelete())
                 .setInternal(declare.isInternal())
                 .build();
-    }
-
-    private static ExchangeType type(String name) {
-        return switch (name) {
-            case "direct" -> ExchangeType.EXCHANGE_TYPE_DIRECT;
-            case "fanout" -> ExchangeType.EXCHANGE_TYPE_FANOUT;
-            case "topic" -> ExchangeType.EXCHANGE_TYPE_TOPIC;
-            case "headers" -> ExchangeType.EXCHANGE_TYPE_HEADERS;
-            case DELAYED -> ExchangeType.EXCHANGE_TYPE_UNSPECIFIED; // an argument names it
-            default ->
-                throw AmqpError.precondition(
-                        "unknown exchange type '" + name + "': choose direct, fanout, topic, headers or " + DELAYED);
-        };
     }
 
     private CompletableFuture<?> deleteExchange(MethodFields.DeleteExchange delete) {

@@ -27,6 +27,9 @@ import java.util.function.Supplier;
  * Opens the sessions of AMQP and STOMP, which use exchanges and declared queues. A node has one broker. It stores nothing itself. Any thread.
  */
 public final class Broker implements BrokerSession.Opener, AutoCloseable {
+    /** Clients choose their features by the version that the server reports. */
+    public static final String RABBITMQ_VERSION = "3.13.0";
+
     private static final long PERIOD_MS = 5_000;
 
     private static final long DRAIN_SECONDS_MAX = 5;

@@ -44,7 +44,7 @@ final class ConnectionSession implements BrokerSession, OpenCall {
         this.contexts = contexts;
         this.topology = topology;
         this.revoked = revoked;
-        contexts.get().client().setNamespace(namespace.name());
+        contexts.get().client().setSession(namespace.name(), channels::size);
         declarations = new SessionDeclarations(topology, broker.parts.bus());
     }
 

@@ -86,11 +86,12 @@ final class ExchangeChanges {
         return topology.findExchange(namespace, name);
     }
 
-    CompletableFuture<Boolean> delete(RequestContext context, String namespace, String name, boolean ifUnused) {
+    CompletableFuture<Boolean> delete(
+            RequestContext context, String namespace, String name, boolean ifUnused, boolean planOnly) {
         DeclarationRules.checkNotDefault(name);
         DeclarationRules.checkNotReserved("exchange", name);
         access.check(context, "DeleteExchange", ExchangeAccess.exchange(ACTION_DELETE, namespace, name));
-        return remove(context, !ifUnused && mayGetSubjects(namespace, name), image -> {
+        return remove(context, !ifUnused && !planOnly && mayGetSubjects(namespace, name), image -> {
             Namespace found = TopologyLookups.namespace(image, namespace);
             if (ifUnused && !found.bindingsFrom(name).isEmpty()) {
                 throw Refusal.of(
@@ -99,7 +100,7 @@ final class ExchangeChanges {
                                 + " is in use",
                         Map.of("exchange", name));
             }
-            return found.exchange(name) == null
+            return found.exchange(name) == null || planOnly
                     ? TopologyStep.unchanged()
                     : TopologyStep.change(TopologyChanges.in(namespace)
                             .setDeleteExchange(DeleteExchangeCommand.newBuilder()

@@ -118,7 +118,12 @@ final class ExchangeOperations {
     private CompletableFuture<DeleteExchangeResponse> deleteExchange(
             RequestContext context, DeleteExchangeRequest request) {
         return exchanges
-                .delete(context, namespace(request.getNamespace()), request.getName(), request.getIfUnused())
+                .delete(
+                        context,
+                        namespace(request.getNamespace()),
+                        request.getName(),
+                        request.getIfUnused(),
+                        request.getPlanOnly())
                 .thenApply(isChanged -> DeleteExchangeResponse.newBuilder()
                         .setHeader(headers.header())
                         .build());
@@ -154,7 +159,8 @@ final class ExchangeOperations {
     }
 
     private CompletableFuture<DeleteQueueResponse> deleteQueue(RequestContext context, DeleteQueueRequest request) {
-        QueueChanges.Conditions conditions = new QueueChanges.Conditions(request.getIfUnused(), request.getIfEmpty());
+        QueueChanges.Conditions conditions =
+                new QueueChanges.Conditions(request.getIfUnused(), request.getIfEmpty(), request.getPlanOnly());
         return queues.delete(context, namespace(request.getNamespace()), request.getName(), conditions, OPERATOR)
                 .thenApply(ready -> DeleteQueueResponse.newBuilder()
                         .setHeader(headers.header())

@@ -215,7 +215,7 @@ final class QueueChanges {
     }
 
     /** When a queue may be deleted. */
-    record Conditions(boolean ifUnused, boolean ifEmpty) {}
+    record Conditions(boolean ifUnused, boolean ifEmpty, boolean planOnly) {}
 
     private CompletableFuture<Long> delete(RequestContext context, DeclaredQueue queue, Conditions conditions) {
         if (TopologyLookups.isGroup(queue)) {
@@ -234,6 +234,9 @@ final class QueueChanges {
             }
             if (conditions.ifEmpty && counts.getReady() > 0) {
                 throw hasMessages(queue);
+            }
+            if (conditions.planOnly) {
+                return CompletableFuture.completedFuture(counts.getReady());
             }
             return close(context, queue, conditions)
                     .thenCompose(ok -> changes.run(

@@ -53,7 +53,7 @@ public final class TopologySession {
     }
 
     public CompletableFuture<?> deleteExchange(String name, boolean ifUnused) {
-        return call(context -> exchanges.delete(context, namespace, name, ifUnused));
+        return call(context -> exchanges.delete(context, namespace, name, ifUnused, false));
     }
 
     public CompletableFuture<QueueStatus> declareQueue(QueueDeclaration declaration) {
@@ -77,8 +77,8 @@ public final class TopologySession {
     }
 
     public CompletableFuture<Long> deleteQueue(String name, boolean ifUnused, boolean ifEmpty) {
-        return call(context ->
-                queues.delete(context, namespace, name, new QueueChanges.Conditions(ifUnused, ifEmpty), connection));
+        return call(context -> queues.delete(
+                context, namespace, name, new QueueChanges.Conditions(ifUnused, ifEmpty, false), connection));
     }
 
     public CompletableFuture<Long> purgeQueue(String name) {

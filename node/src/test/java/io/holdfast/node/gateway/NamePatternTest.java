@@ -1,4 +1,4 @@
-package io.holdfast.node.gateway.kafka.wire;
+package io.holdfast.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,9 @@
-package io.holdfast.node.gateway.kafka.wire;
+package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +40,17 @@ public final class NamePattern {
 
     /** @throws Refusal if the expression takes too long */
     public boolean matches(String name) {
+        return test(name, Matcher::matches);
+    }
+
+    /** As {@link #matches}, for any part of the name. */
+    public boolean isFoundIn(String name) {
+        return test(name, Matcher::find);
+    }
+
+    private boolean test(String name, Predicate<Matcher> how) {
         try {
-            return pattern.matcher(new Counted(name, 0, name.length(), new AtomicInteger()))
-                    .matches();
+            return how.test(pattern.matcher(new Counted(name, 0, name.length(), new AtomicInteger())));
         } catch (StackOverflowError e) {
             throw tooComplex();
         }

@@ -1,0 +1,68 @@
+package io.holdfast.cli.doctor;
+
+import io.holdfast.cli.ShellWords;
+import io.holdfast.cli.session.ConnectionText;
+import io.holdfast.client.ConnectionAdmin;
+import io.holdfast.client.ConnectionFilter;
+import io.holdfast.client.ConnectionPage;
+import io.holdfast.client.ConnectionSummary;
+import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.HoldfastException;
+import java.time.Duration;
+import java.util.List;
+
+/** Looks for clients that hang. */
+final class ClientExamination {
+    private static final Duration STALLED = Duration.ofMinutes(1);
+    private static final int NAMED_MAX = 5;
+
+    private final ConnectionAdmin connections;
+    private final Findings findings;
+
+    ClientExamination(ConnectionAdmin connections, Findings findings) {
+        this.connections = connections;
+        this.findings = findings;
+    }
+
+    /** Names one member of the group that owns old records, and commits nothing. */
+    static void members(ConsumerGroupDescription group, Findings findings) {
+        group.partitions().stream()
+                .filter(one -> !one.member().isEmpty()
+                        && one.consumedPerSecond() == 0
+                        && one.lagTime() != null
+                        && one.lagTime().compareTo(STALLED) > 0)
+                .findFirst()
+                .ifPresent(one -> findings.warning(
+                        "member " + one.member() + " of consumer group "
+                                + group.group().name() + " commits nothing in " + one.partition(),
+                        "holdfast connection list " + ShellWords.quote(one.member())
+                                + " finds it; if it hangs, close its connection"));
+    }
+
+    /** @return whether the cluster lists its clients, which older versions do not */
+    boolean run() {
+        ConnectionPage stalled;
+        try {
+            stalled = connections.list(new ConnectionFilter("", List.of(), STALLED), "", NAMED_MAX);
+        } catch (HoldfastException e) {
+            findings.warning("clients were not examined: " + e.getMessage(), "run holdfast connection list");
+            return false;
+        }
+        for (ConnectionSummary one : stalled.connections()) {
+            String id = one.client().connectionId();
+            findings.warning(
+                    ConnectionText.title(one.client()) + " has made no progress with its messages for "
+                            + ConnectionText.seconds(one.stalledFor()),
+                    "holdfast connection describe " + id + " shows them; if it hangs: holdfast connection close " + id);
+        }
+        if (!stalled.nextPage().isEmpty()) {
+            findings.warning("further clients make no progress", "holdfast connection list --stalled 1m");
+        }
+        findings.fine(
+                stalled.counts().values().stream().mapToInt(Integer::intValue).sum() + " connections examined"
+                        + (stalled.missingNodes().isEmpty()
+                                ? ""
+                                : "; those of nodes " + stalled.missingNodes() + " are unknown"));
+        return true;
+    }
+}

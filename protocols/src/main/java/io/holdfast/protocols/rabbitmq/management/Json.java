@@ -1,0 +1,158 @@
+package io.holdfast.protocols.rabbitmq.management;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.JsonGateway.Response;
+import io.holdfast.node.message.TypedValues;
+import io.holdfast.v1.TypedValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Reads and writes the JSON of the management API. */
+final class Json {
+    static final Response CREATED = new Response(201, ByteString.EMPTY, Map.of());
+    static final Response NO_CONTENT = new Response(204, ByteString.EMPTY, Map.of());
+
+    /** A tree takes about 100 bytes of the heap for each. */
+    private static final int TOKENS_MAX = 300_000;
+
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(TypedValues.DEPTH_MAX)
+                            .maxTokenCount(TOKENS_MAX)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private Json() {}
+
+    static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
+    /** An array whose elements exist only while they are written. */
+    static <T> Iterable<ObjectNode> lazily(List<T> items, Function<T, ObjectNode> json) {
+        return () -> items.stream().map(json).iterator();
+    }
+
+    static Response response(int status, Object value) {
+        ByteString.Output out = ByteString.newOutput();
+        try {
+            MAPPER.writeValue(out, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot be written", e);
+        }
+        return new Response(status, out.toByteString(), Map.of());
+    }
+
+    static Response error(int status, String error, String reason) {
+        return response(status, object().put("error", error).put("reason", reason));
+    }
+
+    static JsonNode parse(byte[] body) {
+        try {
+            JsonNode parsed = MAPPER.readTree(body);
+            if (!parsed.isObject() && !parsed.isMissingNode()) {
+                throw Refusal.invalid("not_json: send an object");
+            }
+            return parsed;
+        } catch (StreamConstraintsException e) {
+            throw Refusal.invalid(
+                    "send at most " + TOKENS_MAX + " names and values, in " + TypedValues.DEPTH_MAX + " levels");
+        } catch (IOException e) {
+            JsonLocation at = e instanceof JsonProcessingException syntax ? syntax.getLocation() : null;
+            throw Refusal.invalid("not_json: correct the body"
+                    + (at == null ? "" : " in line " + at.getLineNr() + ", column " + at.getColumnNr()));
+        }
+    }
+
+    /** False if it is missing. rabbitmqadmin sends flags as texts. */
+    static boolean flag(JsonNode object, String name) {
+        String text = object.path(name).asText("false");
+        if (!text.equals("true") && !text.equals("false")) {
+            throw Refusal.invalid("not_boolean: set " + name + " to true or false");
+        }
+        return text.equals("true");
+    }
+
+    static String text(JsonNode object, String name) {
+        if (!object.path(name).isTextual()) {
+            throw Refusal.invalid("key_missing: set " + name + " to a text");
+        }
+        return object.path(name).asText();
+    }
+
+    /** Erlang writes an empty table as an empty array. */
+    static Map<String, TypedValue> table(JsonNode object, String name) {
+        JsonNode table = object.path(name);
+        if (!table.isObject() && object.hasNonNull(name) && !(table.isArray() && table.isEmpty())) {
+            throw Refusal.invalid("set " + name + " to an object");
+        }
+        return fields(table);
+    }
+
+    private static Map<String, TypedValue> fields(JsonNode table) {
+        Map<String, TypedValue> fields = new LinkedHashMap<>();
+        table.properties().forEach(field -> fields.put(field.getKey(), typed(field.getValue())));
+        return fields;
+    }
+
+    private static TypedValue typed(JsonNode value) {
+        if (value.isIntegralNumber() && !value.canConvertToLong()) {
+            throw Refusal.invalid("use integers of at most 64 bits");
+        }
+        return switch (value.getNodeType()) {
+            case STRING -> TypedValues.of(value.asText());
+            case BOOLEAN -> TypedValues.of(value.asBoolean());
+            case NUMBER ->
+                value.isIntegralNumber()
+                        ? TypedValues.of(value.asLong())
+                        : TypedValue.newBuilder().setFloat64(value.asDouble()).build();
+            case ARRAY -> TypedValues.of(Streams.stream(value).map(Json::typed).toList());
+            case OBJECT -> TypedValues.of(fields(value));
+            default -> TypedValues.NULL;
+        };
+    }
+
+    static ObjectNode of(Map<String, TypedValue> table) {
+        ObjectNode object = object();
+        new TreeMap<>(table).forEach((name, value) -> object.set(name, of(value)));
+        return object;
+    }
+
+    private static JsonNode of(TypedValue value) {
+        JsonNodeFactory nodes = JsonNodeFactory.instance;
+        return switch (value.getKindCase()) {
+            case FLAG -> nodes.booleanNode(value.getFlag());
+            case TEXT -> nodes.textNode(value.getText().toStringUtf8());
+            case BINARY -> nodes.binaryNode(value.getBinary().toByteArray());
+            case FLOAT32 -> nodes.numberNode(value.getFloat32());
+            case FLOAT64 -> nodes.numberNode(value.getFloat64());
+            case DECIMAL -> nodes.textNode(value.getDecimal());
+            case TIMESTAMP -> nodes.numberNode(value.getTimestamp());
+            case LIST ->
+                nodes.arrayNode()
+                        .addAll(value.getList().getValuesList().stream()
+                                .map(Json::of)
+                                .toList());
+            case TABLE -> of(value.getTable().getFieldsMap());
+            default -> nodes.numberNode(TypedValues.integer(value));
+        };
+    }
+}
