@@ -12,7 +12,6 @@ import io.holdfast.v1.PollResponse;
 final class LeaseWindow {
     static final int RECORDS_MAX = 100_000;
 
-    /** A search for ended leases reads the whole window, so it waits this long for the next. */
     private final ByteString mark;
 
     private final ClientLeases leases;

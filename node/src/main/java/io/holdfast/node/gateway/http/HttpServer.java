@@ -26,9 +26,9 @@ import java.util.function.Supplier;
  * {@link #serve} has been called.
  */
 public final class HttpServer implements Closeable {
-    /** Enough for the positions in all partitions that a client may follow, see {@link Positions}. */
     private static final String PROTOCOL = "http";
 
+    /** Enough for the positions in all partitions that a client may follow, see {@link Positions}. */
     private static final int LINE_CHARACTERS_MAX = 8 << 10;
 
     private static final int HEADER_CHARACTERS_MAX = 32 << 10;

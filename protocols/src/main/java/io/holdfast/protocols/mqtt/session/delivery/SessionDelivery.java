@@ -63,9 +63,9 @@ public final class SessionDelivery implements OpenCall {
     /** Whether ticks and changes of the metadata concern it. */
     private volatile boolean hasWork;
 
-    /** Until then, its state is incomplete, and must not be stored. */
     private boolean isListed;
 
+    /** Until then, its state is incomplete, and must not be stored. */
     private boolean isResumed;
 
     private boolean isClosed;
