@@ -2,7 +2,6 @@ package io.holdfast.node.gateway.http;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.gateway.ClientSocket;
@@ -44,7 +43,7 @@ public final class JsonPages implements Pages {
                 .splitToStream(CharMatcher.is('/').trimFrom(head.path()))
                 .map(segment -> QueryStringDecoder.decodeComponent(segment.replace("+", "%2B")))
                 .toList();
-        Map<String, String> query = Maps.transformValues(head.query(), Iterables::getLast);
+        Map<String, String> query = Maps.transformValues(head.query(), values -> values.get(values.size() - 1));
         return new Opened(
                 gateway.bodyBytesMax(),
                 body -> CompletableFuture.completedFuture(new JsonGateway.Request(
