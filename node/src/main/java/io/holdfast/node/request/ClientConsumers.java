@@ -1,4 +1,4 @@
-package io.holdfast.node.connection;
+package io.holdfast.node.request;
 
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.record.WallClock;

@@ -1,4 +1,4 @@
-package io.holdfast.node.connection;
+package io.holdfast.node.request;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;

@@ -1,4 +1,4 @@
-package io.holdfast.node.connection;
+package io.holdfast.node.request;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;

@@ -1,4 +1,4 @@
-package io.holdfast.node.connection;
+package io.holdfast.node.request;
 
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.ConnectionStatus;

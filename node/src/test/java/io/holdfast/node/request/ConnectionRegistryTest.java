@@ -1,4 +1,4 @@
-package io.holdfast.node.connection;
+package io.holdfast.node.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.holdfast.node.connection;
+package io.holdfast.node.request;
 
 import java.util.List;
 import java.util.function.Predicate;
