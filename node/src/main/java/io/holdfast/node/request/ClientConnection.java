@@ -45,7 +45,7 @@ public final class ClientConnection {
     /** Since when bytes have waited for the client without progress; 0 if none do. */
     private volatile long unreadSinceMs;
     // Guarded by this object.
-    private long unreadBytes;
+    private long takenBytes;
     private boolean isClosed;
 
     private ClientConnection() {
@@ -168,12 +168,13 @@ public final class ClientConnection {
     private synchronized void sampleTraffic(long nowMs, double seconds) {
         ChannelOutboundBuffer waiting = Objects.requireNonNull(channel).unsafe().outboundBuffer();
         long unread = waiting == null ? 0 : waiting.totalPendingWriteBytes();
-        if (unread == 0 || unread != unreadBytes || traffic.sentBytes().hasGrown()) {
+        long taken = traffic.sentBytes().total() - unread; // further writes, such as pings, are no progress
+        if (unread == 0 || taken > takenBytes) {
             unreadSinceMs = 0;
         } else if (unreadSinceMs == 0) {
             unreadSinceMs = nowMs - (long) (1_000 * seconds);
         }
-        unreadBytes = unread;
+        takenBytes = taken;
         traffic.sampleInto(totals().traffic(), seconds);
     }
 

@@ -6,6 +6,7 @@ import io.holdfast.consensus.engine.member.Entry;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.ConsumerStatus;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.Map;
@@ -89,5 +90,20 @@ class ConnectionRegistryTest {
     @Test
     void shouldCutNamesBetweenCharacters() {
         assertThat(ClientConnection.shortened("a" + "😀".repeat(200))).isEqualTo("a" + "😀".repeat(99));
+    }
+
+    @Test
+    void shouldNotTakeFurtherWritesForProgress() {
+        ClientConnection connection = open();
+        for (long nowMs = 10_000; nowMs <= 30_000; nowMs += 5_000) {
+            channel.write(Unpooled.wrappedBuffer(new byte[100]));
+            connection.sample(nowMs, 5);
+        }
+        assertThat(connection.stalledMs(30_000)).isEqualTo(25_000);
+
+        channel.flush();
+        channel.write(Unpooled.wrappedBuffer(new byte[100]));
+        connection.sample(35_000, 5);
+        assertThat(connection.stalledMs(35_000)).isEqualTo(-1);
     }
 }
