@@ -57,9 +57,9 @@ export default function open(page) {
   const title = () => (described ? clientName(described.connection.client) : id);
   const close = () => ask({
     title: `Disconnect ${title()}`,
-    fields: html`<label>Reason, for the audit log and the client <input name="reason" maxlength="200" autocomplete="off"></label>`,
+    fields: html`<p>The messages that it holds go back to their queues, and it leaves its consumer groups. The client can connect again.</p>
+      <label>Reason, for the audit log and the client <input name="reason" maxlength="200" autocomplete="off"></label>`,
     command: ({ reason }) => holdfast(['connection', 'close', id], { reason }),
-    plan: async () => 'The messages that it holds go back to their queues, and it leaves its consumer groups. The client can connect again.',
     action: 'Disconnect',
     isDangerous: true,
     run: async ({ reason }) => {

@@ -36,15 +36,15 @@ class ConsoleConnectionsIT extends KafkaCluster {
                     consumers.kafkaShare());
 
             browser.go("");
-            await(
-                    "all stalls in the overview",
-                    PATIENCE.multipliedBy(2),
-                    () -> browser.texts(".attention li").stream()
-                                    .filter(line -> line.contains("disconnect it"))
-                                    .count()
-                            == holding.size() + 1);
+            for (String protocol : List.of("gRPC", "MQTT", "NATS", "Pub/Sub", "Kafka")) {
+                browser.see("The " + protocol + " client");
+            }
+            browser.see("Consumer group indexer has committed nothing");
             browser.see("The AMQP client billing-2 holds 1 message");
             browser.see("The STOMP client " + HangingConsumers.MARKUP);
+            assertThat(browser.texts(".attention li"))
+                    .filteredOn(line -> line.contains("disconnect it"))
+                    .hasSize(holding.size() + 1);
             assertThat(CommandLineRun.run(0, "doctor", "--address", cluster.address(1)))
                     .contains("'billing-2'", "member indexer-2")
                     .doesNotContain("no members", "billing-1");
