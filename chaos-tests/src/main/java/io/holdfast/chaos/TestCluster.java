@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 
 /** A cluster of processes, for tests that kill, pause or damage nodes. */
 public final class TestCluster extends RunningCluster {
+    public static final int MANAGEMENT_PORT = 15672;
+
     /** Few entries between checkpoints, so that tests often meet checkpoints, purges and copies of partitions. */
     public static final List<String> SMALL_LOGS = List.of(
             "partitions.journal-size: 256KiB",
@@ -43,7 +45,7 @@ public final class TestCluster extends RunningCluster {
      * @param jvmOptions override the usual ones
      */
     public static TestCluster startWithAllPorts(int nodes, List<String> jvmOptions) throws IOException {
-        List<String> ports = Stream.of(AMQP, STOMP, MQTT, NATS)
+        List<String> ports = Stream.of(AMQP, STOMP, MQTT, NATS, "listen.rabbitmq-http-port=" + MANAGEMENT_PORT)
                 .map(setting -> setting.replace("=", ": "))
                 .toList();
         // The file of a local node has Kafka's port already.

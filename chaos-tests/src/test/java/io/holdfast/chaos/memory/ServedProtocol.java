@@ -3,6 +3,7 @@ package io.holdfast.chaos.memory;
 import io.holdfast.chaos.RunningCluster;
 import java.util.Locale;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** The protocols of a node. Except for gRPC, each has the name of its package in the gateways. */
 enum ServedProtocol {
@@ -28,5 +29,10 @@ enum ServedProtocol {
 
     String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The gateways that its clients use. */
+    Stream<String> gateways() {
+        return this == HTTP ? Stream.of(label(), "rabbitmq-http") : Stream.of(label());
     }
 }

@@ -90,12 +90,10 @@ class SlowClientsIT {
             plugin.grpcPackages().forEach(name -> served.add(name.replaceAll("^google\\.|\\.v1$", "")));
         }
 
-        served.remove("rabbitmq-http"); // it has no consumers, and its connections are those of HTTP
-
         assertThat(served)
                 .contains("kafka", "pubsub")
                 .isSubsetOf(Stream.of(ServedProtocol.values())
-                        .map(ServedProtocol::label)
+                        .flatMap(ServedProtocol::gateways)
                         .toList());
     }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.TestCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Clients of the HTTP port. */
+/** Clients of the HTTP port, and of RabbitMQ's management API, which has no consumers. */
 final class SlowHttp extends ProtocolClients {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -44,7 +45,16 @@ final class SlowHttp extends ProtocolClients {
 
     @Override
     List<Script> uploads(String body) {
-        return List.of(Script.post(address, path + "/records", "text/plain", body));
+        String message = JSON.valueToTree(Map.of(
+                        "routing_key", topic, "properties", Map.of(), "payload", body, "payload_encoding", "string"))
+                .toString();
+        return List.of(
+                Script.post(address, path + "/records", "text/plain", body),
+                Script.post(
+                        URI.create(cluster.httpUrl(NODE)).getHost() + ":" + TestCluster.MANAGEMENT_PORT,
+                        "/api/exchanges/%2F/amq.topic/publish",
+                        "application/json",
+                        message));
     }
 
     @Override
