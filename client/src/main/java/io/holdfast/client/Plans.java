@@ -1,7 +1,13 @@
 package io.holdfast.client;
 
+import java.util.regex.Pattern;
+
 /** Sends requests that only check a change. */
 final class Plans {
+    /** Released nodes have no reason of its own for this. */
+    private static final Pattern OF_OLDER_NODE =
+            Pattern.compile("Request is unknown to this version|update_mask: it has no field");
+
     private Plans() {}
 
     /** An older node refuses the request for its unknown fields. The change itself then gives the verdict. */
@@ -9,9 +15,9 @@ final class Plans {
         try {
             request.run();
         } catch (HoldfastException e) {
-            String message = String.valueOf(e.getMessage());
+
             if (e.reason() != ErrorReason.INVALID_REQUEST
-                    || !(message.contains("Request is unknown to this version") || message.contains("update_mask"))) {
+                    || !OF_OLDER_NODE.matcher(String.valueOf(e.getMessage())).find()) {
                 throw e;
             }
         }
