@@ -403,7 +403,11 @@ public final class Reads {
                     recordsMax,
                     bytesMax);
             response.addAllRecords(found.records());
-            found.records().forEach(record -> metrics.read(group.topicId(), record.getSerializedSize()));
+            metrics.read(
+                    group.topicId(),
+                    found.records().stream()
+                            .mapToInt(record -> record.getSerializedSize())
+                            .sum());
             next = found.nextOffset();
         } else if (request.getFormat() == ReadFormat.READ_FORMAT_BATCHES) {
             LogSlice slice = batches.read(replica, offset, until, bytesMax, memory);
