@@ -151,4 +151,11 @@ public final class Refusal extends RuntimeException {
         String message = getMessage();
         return message == null ? reason.name() : message;
     }
+
+    /** @param what such as "topic 'orders'" */
+    public static Refusal readOnly(String what) {
+        return of(
+                ErrorReason.ERROR_REASON_TOPIC_READ_ONLY,
+                "use the cluster of its source, or run holdfast mirror promote: " + what + " is a read-only mirror");
+    }
 }

@@ -243,6 +243,37 @@ public final class ConsumerGroupCoordinator {
                 .thenAccept(result -> check(group, result));
     }
 
+    /**
+     * Sets the offsets of a mirror's source, except in partitions that the group uses here. Completes with whether it has such partitions.
+     *
+     * @param followingEpoch in which the topic began to follow
+     * @param checkCurrent throws if the request is outdated. It runs in the order of the writes
+     */
+    public CompletableFuture<Boolean> mirror(
+            String group, List<OffsetRow> offsets, long followingEpoch, Runnable checkCurrent) {
+        ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder().setMirrorEpoch(followingEpoch);
+        return commands.change(table -> {
+                    checkCurrent.run();
+                    ConsumerGroupState state = table.state(group);
+                    seek.clearOffsets();
+                    for (OffsetRow row : offsets) {
+                        Ownership known = state == null
+                                ? null
+                                : state.partition(new PartitionName(row.getTopicId(), row.getPartition()));
+                        if (known == null || !known.isUsedIn(followingEpoch)) {
+                            seek.addOffsets(row);
+                        }
+                    }
+                    return seek.getOffsetsCount() == 0
+                            ? null
+                            : GroupCommands.operation(group).setSeek(seek).build();
+                })
+                .thenApply(result -> {
+                    check(group, result);
+                    return seek.getOffsetsCount() < offsets.size();
+                });
+    }
+
     public CompletableFuture<Void> delete(String group) {
         return commands.change(table -> GroupCommands.operation(group)
                         .setDelete(ConsumerGroupDelete.getDefaultInstance())

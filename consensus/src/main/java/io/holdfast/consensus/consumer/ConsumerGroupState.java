@@ -407,6 +407,9 @@ final class ConsumerGroupState {
                 continue;
             }
             Ownership partition = partitions.computeIfAbsent(at, Ownership::new);
+            if (seek.getMirrorEpoch() > 0) {
+                partition.setMirrored(seek.getMirrorEpoch(), row.getOffset());
+            }
             partition.seek(row.getOffset(), row.getMetadata(), Ownership.leaderEpoch(row));
             GroupMember owner = partition.owner() == null ? null : members.get(partition.owner());
             if (owner != null) {

@@ -2,6 +2,7 @@ package io.holdfast.consensus.consumer;
 
 import com.google.common.collect.Iterables;
 import io.holdfast.internal.v1.ConsumerGroupPartitionRow;
+import io.holdfast.internal.v1.MirroredOffset;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.StagedOffset;
 import io.holdfast.internal.v1.TransactionEnd;
@@ -32,6 +33,7 @@ final class Ownership {
     private @Nullable Long committed;
     private String metadata = "";
     private int leaderEpoch = NO_LEADER_EPOCH;
+    private @Nullable MirroredOffset mirrored;
     /** At most one for each transaction, in the order in which they were written. */
     private final List<StagedOffset> staged = new ArrayList<>();
 
@@ -49,6 +51,7 @@ final class Ownership {
         one.metadata = row.getMetadata();
         one.leaderEpoch = row.hasLeaderEpoch() ? row.getLeaderEpoch() : NO_LEADER_EPOCH;
         one.staged.addAll(row.getStagedList());
+        one.mirrored = row.hasMirrored() ? row.getMirrored() : null;
         return one;
     }
 
@@ -66,6 +69,9 @@ final class Ownership {
         }
         if (leaderEpoch != NO_LEADER_EPOCH) {
             row.setLeaderEpoch(leaderEpoch);
+        }
+        if (mirrored != null) {
+            row.setMirrored(mirrored);
         }
         return row.build();
     }
@@ -157,6 +163,23 @@ final class Ownership {
     void seek(long offset, String withMetadata, int withLeaderEpoch) {
         staged.clear();
         set(offset, withMetadata, withLeaderEpoch);
+    }
+
+    void setMirrored(long mirrorEpoch, long offset) {
+        mirrored = MirroredOffset.newBuilder()
+                .setEpoch(mirrorEpoch)
+                .setOffset(offset)
+                .build();
+    }
+
+    /** Whether a member reads the partition, or a client has changed an offset that a mirror copied in this epoch. */
+    boolean isUsedIn(long mirrorEpoch) {
+        return owner != null
+                || hasStaged()
+                || (mirrored != null
+                        && mirrored.getEpoch() == mirrorEpoch
+                        && committed != null
+                        && committed != mirrored.getOffset());
     }
 
     void forgetOffset() {

@@ -100,6 +100,10 @@ public final class DedupTable implements ReplicatedTable {
         }
     }
 
+    public void forgetAll() {
+        floor = nextNumber;
+    }
+
     /** Ends an entry: writes the ids that it added, and removes a limited number of old ones. */
     public void flush(long nowMs, long windowMs) throws IOException {
         if (added.isEmpty()) {

@@ -80,10 +80,12 @@ public final class MetadataImage {
         return version;
     }
 
-    /** True only if nothing but {@link #namespaces} differs. It compares no rows, so it can be false for equal copies. */
-    public boolean differsAtMostInNamespaces(MetadataImage other) {
+    /** True only if nothing but namespaces and the reports of mirrors differ. It compares no rows, so it can be false for equal copies. */
+    public boolean placesReplicasLike(MetadataImage other) {
         return MetadataSections.ALL.stream()
-                .allMatch(one -> one.type() == Namespaces.class || section(one.type()) == other.section(one.type()));
+                .allMatch(one -> one.type() == Namespaces.class
+                        || one.type() == MirrorReports.class
+                        || section(one.type()) == other.section(one.type()));
     }
 
     /** @throws IllegalArgumentException if {@link MetadataSections} does not list the section */
@@ -107,6 +109,10 @@ public final class MetadataImage {
     /** The queue groups. */
     public QueueGroups groups() {
         return section(QueueGroups.class);
+    }
+
+    public MirrorReports mirrorReports() {
+        return section(MirrorReports.class);
     }
 
     public BackupHolds holds() {

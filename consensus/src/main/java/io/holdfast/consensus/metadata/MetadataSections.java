@@ -21,6 +21,7 @@ final class MetadataSections {
                     GroupSnapshots.class, GroupSnapshots.EMPTY, GroupSnapshots::of, GroupSnapshotCommands::apply),
             new Registration<>(DrainingGroups.class, DrainingGroups.EMPTY, DrainingGroups::of, DrainCommands::apply),
             new Registration<>(BackupHolds.class, BackupHolds.EMPTY, BackupHolds::of, BackupHolds::apply),
+            new Registration<>(MirrorReports.class, MirrorReports.EMPTY, MirrorReports::of, MirrorCommands::apply),
             new Registration<>(Producers.class, Producers.EMPTY, Producers::of, ProducerCommands::apply),
             new Registration<>(Users.class, Users.EMPTY, Users::of, UserCommands::apply),
             new Registration<>(Engines.class, Engines.EMPTY, Engines::of, EngineCommands::apply),

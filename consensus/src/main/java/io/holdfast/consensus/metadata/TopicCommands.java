@@ -77,7 +77,7 @@ final class TopicCommands {
         return image.with(context.index(), topics.with(topic));
     }
 
-    private MetadataImage update(UpdateTopicCommand command) {
+    MetadataImage update(UpdateTopicCommand command) {
         String name = command.getName();
         TopicRow existing = image.topic(name);
         if (existing == null) {

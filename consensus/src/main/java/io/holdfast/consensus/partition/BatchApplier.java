@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ final class BatchApplier {
     private final DedupTable dedup;
     private final QueueTable queues;
     private final OpenTransactions transactions;
+    private final BooleanSupplier isReadOnly;
     /** The longest deduplication window among the batches of the current entry. */
     private long windowMs;
     /** Version of the topic's keys. A batch that was routed by key under an older version may belong to another partition. */
@@ -44,7 +46,9 @@ final class BatchApplier {
             ScheduleTable schedule,
             DedupTable dedup,
             QueueTable queues,
-            OpenTransactions transactions) {
+            OpenTransactions transactions,
+            BooleanSupplier isReadOnly) {
+        this.isReadOnly = isReadOnly;
         this.transactions = transactions;
         this.producers = producers;
         this.schedule = schedule;
@@ -63,6 +67,9 @@ final class BatchApplier {
      * @param endOfLog the offset that the batch gets if it is appended to the log
      */
     BatchReply admit(BatchHeader batch, long endOfLog, long nowMs) throws IOException {
+        if (isReadOnly.getAsBoolean()) {
+            return refused(BatchResult.BATCH_RESULT_READ_ONLY, 0);
+        }
         if (batch.hasDue()) {
             return schedule.remove(SchedulePosition.of(batch.getDue()))
                     ? appended(endOfLog, 0)

@@ -5,6 +5,7 @@ import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.CompactionState;
+import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.storage.log.LogCheckpoint;
 import io.holdfast.storage.log.LogIdentity;
@@ -35,6 +36,7 @@ final class HibernatedLog implements Closeable {
     private final long rowsGeneration;
     private final CompactionState compaction;
     private final SkippedOffsets skipped;
+    private final MirrorState mirror;
     private final long stableOffset;
     private final long recordsEnd;
     /** Tables that stay in memory, by table id. Guarded by itself. */
@@ -57,6 +59,7 @@ final class HibernatedLog implements Closeable {
         this.checkpoint = stored == null ? LogCheckpoint.EMPTY : CheckpointRows.toLog(stored);
         this.compaction = stored == null ? CompactionState.getDefaultInstance() : stored.getCompaction();
         this.skipped = stored == null ? SkippedOffsets.NONE : SkippedOffsets.of(stored.getSkippedList());
+        this.mirror = stored == null ? MirrorState.getDefaultInstance() : stored.getMirror();
         this.rowsGeneration = stored == null ? 0 : stored.getRowsGeneration();
         this.recordsEnd = stored != null && stored.hasRecordsEnd() ? stored.getRecordsEnd() : checkpoint.nextOffset();
         this.stableOffset =
@@ -115,6 +118,10 @@ final class HibernatedLog implements Closeable {
     /** How far the log has been compacted. */
     CompactionState compaction() {
         return compaction;
+    }
+
+    MirrorState mirror() {
+        return mirror;
     }
 
     SkippedOffsets skipped() {

@@ -2,6 +2,9 @@ package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.proposal.RestoredBatches;
+import io.holdfast.internal.v1.MirrorCopy;
+import io.holdfast.internal.v1.MirrorDiscard;
+import io.holdfast.internal.v1.MirrorFence;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitCommand;
@@ -97,5 +100,21 @@ public final class LogCommands {
      */
     public void nudge() {
         replica.writes().proposeQuietly(entry -> entry.setTrim(TrimCommand.getDefaultInstance()));
+    }
+
+    /** Completes with the end offset of the log, whether or not the copy had an effect. */
+    public CompletableFuture<Long> copy(MirrorCopy copy, List<RestoredBatches.Placed> batches) {
+        return replica.activate()
+                .thenCompose(ok -> replica.writes()
+                        .propose(RestoredBatches.entry(replica.writes().encoder(), copy, batches, replica.nowMs())))
+                .thenApply(PartitionReply::getHighWatermark);
+    }
+
+    public CompletableFuture<?> fence(MirrorFence fence) {
+        return propose(entry -> entry.setMirrorFence(fence));
+    }
+
+    public CompletableFuture<?> discard(MirrorDiscard discard) {
+        return propose(entry -> entry.setMirrorDiscard(discard));
     }
 }

@@ -15,6 +15,7 @@ import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
+import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
@@ -367,6 +368,10 @@ final class PartitionMachine extends GroupMachine {
     /** Compaction has covered the records below this offset. Any thread; takes no lock. */
     long compactedTo() {
         return state().compaction().getCompactedTo();
+    }
+
+    MirrorState mirror() {
+        return state().mirror();
     }
 
     SkippedOffsets skipped() {

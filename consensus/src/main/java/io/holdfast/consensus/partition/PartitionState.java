@@ -24,6 +24,7 @@ import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.CompactionState;
 import io.holdfast.internal.v1.ComponentCommand;
 import io.holdfast.internal.v1.EndTransactionsCommand;
+import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
@@ -68,6 +69,7 @@ final class PartitionState {
 
     private final OpenTransactions transactions;
     private final BatchApplier admission;
+    private final MirrorApplier mirror;
     private long nowMs;
     private SplitState split;
     private volatile CompactionState compaction;
@@ -82,12 +84,14 @@ final class PartitionState {
             inOrder.add(table(type));
         }
         transactions = table(OpenTransactions.TYPE);
+        mirror = new MirrorApplier(this, checkpoint.getMirror());
         admission = new BatchApplier(
                 table(ProducerTable.TYPE),
                 table(ScheduleTable.TYPE),
                 table(DedupTable.TYPE),
                 table(QueueTable.TYPE),
-                transactions);
+                transactions,
+                mirror::isReadOnly);
         nowMs = checkpoint.getNowMs();
         split = checkpoint.getSplit();
         compaction = checkpoint.getCompaction();
@@ -118,6 +122,9 @@ final class PartitionState {
                 .setSplit(split)
                 .addAllSkipped(skipped.bounds())
                 .setCompaction(compaction);
+        if (mirror.state().getEpoch() > 0) {
+            checkpoint.setMirror(mirror.state());
+        }
         long stable = stableOffset(checkpoint.getNextOffset());
         if (stable < checkpoint.getNextOffset()) {
             checkpoint.setStableOffset(stable);
@@ -141,6 +148,9 @@ final class PartitionState {
 
     /** Whether the command only appends records and changes queue groups, and needs no rows from disk. */
     boolean isQuick(PartitionCommand command) {
+        if (command.getAppend().getMirror().getStartOffset() > 0) {
+            return false;
+        }
         if (!command.hasAppend() && command.getCommandCase() != PartitionCommand.CommandCase.COMMAND_NOT_SET) {
             return false;
         }
@@ -172,20 +182,10 @@ final class PartitionState {
         }
         switch (command.getCommandCase()) {
             case APPEND -> append(id, command.getAppend(), log, reply);
-            case TRIM -> {
-                log.trim(Math.min(table(QueueTable.TYPE).limit(command.getTrim()), stableOffset(log.nextOffset())));
-                inOrder.forEach(table -> table.logTrimmed(log.startOffset()));
-            }
-            case SPLIT -> {
-                if (command.getSplit().getVersion() > split.getVersion()) {
-                    split = SplitState.newBuilder()
-                            .setVersion(command.getSplit().getVersion())
-                            .setOffset(log.nextOffset())
-                            .build();
-                    admission.setKeysVersion(split.getVersion());
-                }
-                reply.setSplitOffset(split.getOffset());
-            }
+            case TRIM -> trim(log, table(QueueTable.TYPE).limit(command.getTrim()));
+            case SPLIT -> reply.setSplitOffset(split(command.getSplit().getVersion(), log));
+            case MIRROR_FENCE -> mirror.fence(command.getMirrorFence(), log, nowMs);
+            case MIRROR_DISCARD -> mirror.discard(command.getMirrorDiscard(), log);
             case COMPACT -> {
                 log.remove(Compactions.removed(command.getCompact()));
                 compaction = Compactions.after(compaction, command.getCompact(), nowMs);
@@ -220,6 +220,7 @@ final class PartitionState {
      * @param partition from the metadata, which may also know of a split that was lost
      */
     void recover(PartitionAssignment partition, FrameId id, PartitionLog log) throws IOException {
+        mirror.recovered();
         if (partition.hasKeys()) {
             SplitCommand.Builder lostSplit = SplitCommand.newBuilder().setVersion(partition.getKeysVersion());
             apply(PartitionCommand.newBuilder().setSplit(lostSplit).build(), id, log);
@@ -246,6 +247,11 @@ final class PartitionState {
 
     private void append(FrameId id, AppendCommand append, PartitionLog log, PartitionReply.Builder reply)
             throws IOException {
+        if (append.hasMirror()) {
+            mirror.copy(id, append, log, nowMs, reply);
+            nowMs = Math.max(nowMs, mirror.state().getAppendMs());
+            return;
+        }
         if (append.getStoresGap()) {
             skip(log, append.getSkipFrom(), append.getBeginOffset());
         } else if (append.hasSkipFrom()) {
@@ -269,9 +275,7 @@ final class PartitionState {
                 int count = batch.getRecordCount() - skip;
                 accepted.add(new AcceptedBatch(
                         position, batch.getSize(), count, skip, batch.getCrc(), batch.getGapBefore(), nowMs - entryMs));
-                for (ReplicatedTable table : inOrder) {
-                    table.batchAppended(batch, offset, count);
-                }
+                batchAppended(batch, offset, count);
                 offset += count;
             }
             position += isInPayload(batch) ? batch.getSize() : 0;
@@ -283,11 +287,41 @@ final class PartitionState {
         }
     }
 
+    void batchAppended(BatchHeader batch, long offset, int count) {
+        for (ReplicatedTable table : inOrder) {
+            table.batchAppended(batch, offset, count);
+        }
+    }
+
+    void trim(PartitionLog log, long beforeOffset) {
+        log.trim(Math.min(beforeOffset, stableOffset(log.nextOffset())));
+        inOrder.forEach(table -> table.logTrimmed(log.startOffset()));
+    }
+
+    /** Returns where the log ended at the latest split. */
+    long split(long version, PartitionLog log) {
+        if (version > split.getVersion()) {
+            split = SplitState.newBuilder()
+                    .setVersion(version)
+                    .setOffset(log.nextOffset())
+                    .build();
+            admission.setKeysVersion(version);
+        }
+        return split.getOffset();
+    }
+
     /** Continues a log that ends at {@code from} at {@code to}. The offsets in between do not count as records. */
-    private void skip(PartitionLog log, long from, long to) {
+    void skip(PartitionLog log, long from, long to) {
         if (log.nextOffset() == from && to > from) {
             log.skip(from, to);
-            skipped = skipped.with(from, to);
+            countAsSkipped(from, to);
+        }
+    }
+
+    /** For offsets without records at the end of the log. */
+    void countAsSkipped(long from, long until) {
+        if (skipped.within(from, until) == 0) {
+            skipped = skipped.with(from, until);
             table(QueueTable.TYPE).logSkipped(skipped);
         }
     }
@@ -356,5 +390,10 @@ final class PartitionState {
     /** How far the log has been compacted. */
     CompactionState compaction() {
         return compaction;
+    }
+
+    /** Any thread. */
+    MirrorState mirror() {
+        return mirror.state();
     }
 }

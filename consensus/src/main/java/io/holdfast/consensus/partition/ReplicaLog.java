@@ -3,6 +3,7 @@ package io.holdfast.consensus.partition;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.ReadableLog;
 import io.holdfast.consensus.component.SkippedOffsets;
+import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.OffsetOutOfRangeException;
@@ -148,6 +149,10 @@ public final class ReplicaLog implements ReadableLog {
     @Override
     public SkippedOffsets skipped() {
         return replica.ask(PartitionMachine::skipped, HibernatedLog::skipped);
+    }
+
+    public MirrorState mirror() {
+        return replica.ask(PartitionMachine::mirror, HibernatedLog::mirror);
     }
 
     @Override

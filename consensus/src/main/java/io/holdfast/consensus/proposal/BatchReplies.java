@@ -80,6 +80,7 @@ public final class BatchReplies {
                         ErrorReason.ERROR_REASON_KEYS_MOVED,
                         "refresh the routes and choose the partition again: some keys now belong to another partition",
                         Map.of("keys_version", expected));
+            case BATCH_RESULT_READ_ONLY -> Refusal.readOnly("the topic");
             case BATCH_RESULT_NOT_SCHEDULED ->
                 Refusal.invalid("nothing to do: the record is no longer in the schedule");
             case BATCH_RESULT_OFFSET_MISMATCH ->

@@ -5,6 +5,7 @@ import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.BatchReply;
 import io.holdfast.internal.v1.BatchResult;
+import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.record.RecordBatch;
@@ -12,8 +13,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The Raft entry that restores batches of a backup into a log. */
+/** The Raft entry that restores batches of a backup or a mirror into a log. */
 public final class RestoredBatches {
+    private static final long LIVE_AGE_MS_MAX = 60_000;
+
     private RestoredBatches() {}
 
     /**
@@ -35,6 +38,23 @@ public final class RestoredBatches {
         if (skipFrom != null) {
             append.setSkipFrom(skipFrom).setStoresGap(isThirdLevel);
         }
+        ByteBuffer payload = addBatches(append, firstOffset, appendMs, batches, isThirdLevel);
+        // The entry has the time of the original append, because an entry can only advance a partition's clock.
+        return encoder.encode(PartitionCommand.newBuilder().setNowMs(appendMs), append, payload);
+    }
+
+    /** The entry for the batches of a mirror. Live subscribers get only recent ones. */
+    public static NewEntry entry(EntryEncoder encoder, MirrorCopy copy, List<Placed> batches, long nowMs) {
+        AppendCommand.Builder append = AppendCommand.newBuilder().setMirror(copy);
+        ByteBuffer payload = addBatches(append, copy.getFromOffset(), 0, batches, true);
+        append.getBatchesBuilderList()
+                .forEach(batch -> batch.setSkipLive(nowMs - batch.getAppendMs() > LIVE_AGE_MS_MAX));
+        return encoder.encode(PartitionCommand.newBuilder(), append, payload);
+    }
+
+    /** Returns their bytes. */
+    private static ByteBuffer addBatches(
+            AppendCommand.Builder append, long firstOffset, long appendMs, List<Placed> batches, boolean isThirdLevel) {
         ByteBuffer payload = ByteBuffer.allocate(
                 batches.stream().mapToInt(one -> one.bytes.remaining()).sum());
         long offset = firstOffset;
@@ -49,9 +69,7 @@ public final class RestoredBatches {
             payload.put(one.bytes.duplicate());
             offset += (long) one.gapBefore + batch.offsetCount();
         }
-        payload.flip();
-        // The entry has the time of the original append, because an entry can only advance a partition's clock.
-        return encoder.encode(PartitionCommand.newBuilder().setNowMs(appendMs), append, payload);
+        return payload.flip();
     }
 
     /** The new end offset of the log. Either all batches were appended, or the first one was refused. */

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.internal.v1.QueueDecide;
+import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueuePurge;
 import io.holdfast.internal.v1.QueueRedrive;
 import io.holdfast.internal.v1.QueueRestore;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Carries out what operators request for the groups of a partition. The replica must lead. Any thread. */
 public final class OperatorRequests {
@@ -72,6 +74,27 @@ public final class OperatorRequests {
                                 "seek the group to its floor first: it has not started in this partition");
                     }
                 });
+    }
+
+    /**
+     * Gives the group the state that it has at the source of a mirror.
+     *
+     * @param isCurrent is asked before each step, so that a late request cannot undo that of a promotion
+     */
+    public CompletableFuture<?> mirror(
+            long groupId, QueueSeek seek, List<QueueRestore> parts, BooleanSupplier isCurrent) {
+        QueuePolicy policy = policies.of(groupId);
+        if (policy == null) {
+            return CompletableFuture.failedFuture(Dispatcher.noSuchGroup());
+        }
+        List<QueueOperation.Builder> steps =
+                new ArrayList<>(List.of(QueueCoordinator.operation(groupId).setSeek(seek)));
+        parts.forEach(part -> steps.add(QueueCoordinator.operation(groupId).setRestore(part)));
+        CompletableFuture<QueueResult> done = open(groupId, policy);
+        for (QueueOperation.Builder step : steps) {
+            done = done.thenCompose(ok -> coordinator.change(table -> isCurrent.getAsBoolean() ? step.build() : null));
+        }
+        return done.whenComplete((ok, failure) -> coordinator.sweeps().restart(groupId));
     }
 
     /** Starts the group in this partition, unless it has started. */

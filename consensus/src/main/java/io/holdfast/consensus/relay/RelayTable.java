@@ -94,7 +94,7 @@ public final class RelayTable implements ReplicatedTable {
         forgetBefore(startOffset);
     }
 
-    private void forgetBefore(long offset) {
+    public void forgetBefore(long offset) {
         if (offset > first) {
             ranges.headMap(offset, true).clear();
             if (!ranges.isEmpty()) {

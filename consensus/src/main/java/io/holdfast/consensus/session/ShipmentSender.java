@@ -102,6 +102,7 @@ final class ShipmentSender {
             // Subscribers may have got the messages before the deletion.
             case ERROR_REASON_TOPIC_DELETED -> isUncertain ? announceWithoutPlaces() : returnAfterPause(refusal);
             case ERROR_REASON_INVALID_REQUEST,
+                    ERROR_REASON_TOPIC_READ_ONLY,
                     ERROR_REASON_INVALID_BATCH,
                     ERROR_REASON_RECORD_TOO_LARGE,
                     ERROR_REASON_TOPIC_FULL -> isUncertain ? lookUp(refusal) : giveUp(refusal);

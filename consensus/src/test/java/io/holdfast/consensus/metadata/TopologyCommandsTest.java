@@ -339,11 +339,11 @@ class TopologyCommandsTest {
         DeclaredQueue queue = temporary("replies");
         apply(inRoot().setBind(binding("amq.fanout", "replies")));
         delete(queue);
-        assertThat(image.differsAtMostInNamespaces(before)).isTrue();
+        assertThat(image.placesReplicasLike(before)).isTrue();
 
         logged("/", "jobs", 0);
 
-        assertThat(image.differsAtMostInNamespaces(before)).isFalse();
+        assertThat(image.placesReplicasLike(before)).isFalse();
     }
 
     @Test

@@ -61,6 +61,16 @@ public final class DeadLetters {
         }
     }
 
+    /** Forgets all letters and numbers. Sequences begin again, so a topic that has seen some needs a new epoch. */
+    void reset() {
+        epoch += nextNumber == base ? 0 : 1;
+        pending.clear();
+        redriven.clear();
+        firstNumber = nextNumber;
+        base = nextNumber;
+        routed = 0;
+    }
+
     public DeadNumbers numbers() {
         return DeadNumbers.newBuilder()
                 .setFirst(firstNumber)

@@ -5,6 +5,7 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.internal.v1.DeadNumbers;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.OffsetRange;
@@ -15,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the state of a queue group to its form in a backup. {@link QueueState#restore} takes the parts back. */
 public final class QueueCuts {
@@ -81,5 +83,21 @@ public final class QueueCuts {
             parts.add(part.build().toByteString());
         }
         return parts;
+    }
+
+    /** Reads the {@code dead_letter_state} of a position; null if it is not valid. */
+    public static @Nullable DeadNumbers deadNumbers(ByteString state) {
+        try {
+            DeadNumbers numbers = DeadNumbers.parseFrom(state);
+            boolean isValid = numbers.getFirst() >= 0
+                    && numbers.getNext() >= numbers.getFirst()
+                    && numbers.getRedrivenList().stream()
+                            .allMatch(range -> range.getFrom() >= numbers.getFirst()
+                                    && range.getTo() > range.getFrom()
+                                    && range.getTo() <= numbers.getNext());
+            return isValid ? numbers : null;
+        } catch (InvalidProtocolBufferException e) {
+            return null;
+        }
     }
 }

@@ -159,6 +159,9 @@ public final class QueueTable implements ReplicatedTable {
             state.seek(Math.max(entry.logStart(), Math.min(entry.logEnd(), seek.getOffset())));
         }
         state.passOver(skipped);
+        if (seek.getReplacesDead()) {
+            state.dead().reset();
+        }
         if (seek.hasDeadNumbers()) {
             state.dead().takePlaceOf(seek.getDeadNumbers());
         }

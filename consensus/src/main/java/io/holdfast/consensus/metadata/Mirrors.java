@@ -1,0 +1,56 @@
+package io.holdfast.consensus.metadata;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.MirrorRole;
+import org.jspecify.annotations.Nullable;
+
+/** What the role of a topic in a mirror permits. See docs/design/backups.md. */
+public final class Mirrors {
+    private Mirrors() {}
+
+    public static boolean isReadOnly(@Nullable TopicRow topic) {
+        return topic != null && topic.hasMirror() && topic.getMirror().getRole() != MirrorRole.MIRROR_ROLE_PROMOTED;
+    }
+
+    /** Whether the topic is read-only, and has a source. */
+    public static boolean follows(@Nullable TopicRow topic) {
+        return topic != null
+                && isReadOnly(topic)
+                && !topic.getMirror().getSource().isEmpty();
+    }
+
+    /** Whether the source decides the group's position. Such a group delivers, pushes and expires nothing. */
+    public static boolean pauses(MetadataImage image, GroupRow group) {
+        TopicRow topic = image.topic(group.getTopicId());
+        return topic != null
+                && isReadOnly(topic)
+                && topic.getMirror().getQueueGroupsList().contains(group.getName());
+    }
+
+    /** @throws Refusal TOPIC_READ_ONLY */
+    public static void checkWritable(@Nullable TopicRow topic) {
+        if (topic != null && isReadOnly(topic)) {
+            throw Refusal.readOnly("topic '" + topic.getName() + "'");
+        }
+    }
+
+    /** Whether a mirror that knows this epoch may write to the topic. */
+    public static boolean accepts(@Nullable TopicRow topic, long epoch) {
+        return topic != null && isReadOnly(topic) && topic.getMirror().getEpoch() == epoch;
+    }
+
+    /** @throws Refusal unless the topic {@link #accepts} the epoch */
+    public static void checkEpoch(@Nullable TopicRow topic, long epoch) {
+        if (!accepts(topic, epoch)) {
+            throw roleChanged();
+        }
+    }
+
+    public static Refusal roleChanged() {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_VERSION_MISMATCH, "describe the mirror again: the topic has another role");
+    }
+}

@@ -1,0 +1,146 @@
+package io.holdfast.consensus.partition;
+
+import io.holdfast.consensus.dedup.DedupTable;
+import io.holdfast.consensus.relay.RelayTable;
+import io.holdfast.internal.v1.AppendCommand;
+import io.holdfast.internal.v1.BatchHeader;
+import io.holdfast.internal.v1.BatchResult;
+import io.holdfast.internal.v1.MirrorCopy;
+import io.holdfast.internal.v1.MirrorDiscard;
+import io.holdfast.internal.v1.MirrorFence;
+import io.holdfast.internal.v1.MirrorState;
+import io.holdfast.internal.v1.PartitionReply;
+import io.holdfast.storage.log.AcceptedBatch;
+import io.holdfast.storage.log.FrameId;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.storage.log.PartitionLog;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Applies the commands of a mirror, as a part of {@link PartitionState}. Only the apply thread calls it, except for {@link #state}. */
+final class MirrorApplier {
+    /** Shorter gaps come from compaction and Kafka's markers. They are too many to store. */
+    private static final long STORED_GAP_MIN = 1 << 16;
+
+    private final PartitionState partition;
+    private volatile MirrorState state;
+
+    MirrorApplier(PartitionState partition, MirrorState stored) {
+        this.partition = partition;
+        state = stored;
+    }
+
+    MirrorState state() {
+        return state;
+    }
+
+    boolean isReadOnly() {
+        return state.getReadOnly();
+    }
+
+    void fence(MirrorFence fence, PartitionLog log, long nowMs) {
+        if (fence.getEpoch() <= state.getEpoch()) {
+            return;
+        }
+        if (fence.getReadOnly()) {
+            follow(fence.getEpoch(), log, nowMs);
+            return;
+        }
+        long end = log.nextOffset();
+        state = MirrorState.newBuilder()
+                .setEpoch(fence.getEpoch())
+                .setPromotedAt(end)
+                .build();
+        partition.split(fence.getKeysVersion(), log);
+        partition.skip(log, end, end + fence.getSkip());
+        if (fence.getSkip() == 0) { // the source has taken over what was unrelayed at the demotion
+            partition.table(RelayTable.TYPE).forgetBefore(end);
+        }
+    }
+
+    private void follow(long epoch, PartitionLog log, long nowMs) {
+        long appendMs = isReadOnly() || log.nextOffset() == 0 ? state.getAppendMs() : nowMs;
+        state = state.toBuilder()
+                .setEpoch(epoch)
+                .setReadOnly(true)
+                .setAppendMs(appendMs)
+                .build();
+    }
+
+    /** Applies all of the command or nothing, so two mirrors can send the same records. */
+    void copy(FrameId id, AppendCommand append, PartitionLog log, long nowMs, PartitionReply.Builder reply)
+            throws IOException {
+        MirrorCopy copy = append.getMirror();
+        if (copy.getEpoch() < state.getEpoch() || copy.getFromOffset() != log.nextOffset()) {
+            append.getBatchesList()
+                    .forEach(batch -> reply.addBatchesBuilder().setResult(BatchResult.BATCH_RESULT_OFFSET_MISMATCH));
+            if (append.getBatchesCount() > 0) {
+                log.apply(id, 0, List.of());
+            }
+            return;
+        }
+        follow(copy.getEpoch(), log, nowMs);
+        if (append.getBatchesCount() > 0) {
+            log.apply(id, 0, accept(append.getBatchesList(), log.nextOffset(), reply));
+        }
+        if (copy.getNextOffset() - log.nextOffset() < STORED_GAP_MIN) {
+            log.skip(log.nextOffset(), copy.getNextOffset());
+        } else {
+            partition.skip(log, log.nextOffset(), copy.getNextOffset());
+        }
+        startAt(copy.getStartOffset(), log);
+    }
+
+    private List<AcceptedBatch> accept(List<BatchHeader> batches, long end, PartitionReply.Builder reply) {
+        List<AcceptedBatch> accepted = new ArrayList<>();
+        long offset = end;
+        long appendMs = state.getAppendMs();
+        int position = 0;
+        for (BatchHeader batch : batches) {
+            offset += batch.getGapBefore();
+            appendMs = Math.max(appendMs, batch.getAppendMs());
+            accepted.add(new AcceptedBatch(
+                    position,
+                    batch.getSize(),
+                    batch.getRecordCount(),
+                    0,
+                    batch.getCrc(),
+                    batch.getGapBefore(),
+                    appendMs));
+            partition.batchAppended(batch, offset, batch.getRecordCount());
+            reply.addBatchesBuilder()
+                    .setResult(BatchResult.BATCH_RESULT_APPENDED)
+                    .setFirstOffset(offset);
+            offset += batch.getRecordCount();
+            position += batch.getSize();
+        }
+        state = state.toBuilder().setAppendMs(appendMs).build();
+        return accepted;
+    }
+
+    private void startAt(long start, PartitionLog log) {
+        long end = log.nextOffset();
+        if (start > end && end > 0) {
+            state = state.toBuilder().setMissed(state.getMissed() + start - end).build();
+        }
+        if (start > log.startOffset()) {
+            log.skip(end, start);
+            partition.trim(log, start);
+        }
+    }
+
+    void discard(MirrorDiscard discard, PartitionLog log) throws IOException {
+        if (isReadOnly() && discard.getEpoch() == state.getEpoch() && discard.getUntilOffset() == log.nextOffset()) {
+            OffsetRange range = new OffsetRange(discard.getFromOffset(), discard.getUntilOffset());
+            log.remove(List.of(range));
+            partition.countAsSkipped(range.from(), range.until());
+            partition.table(DedupTable.TYPE).forgetAll(); // or a record that is sent again would count as stored
+        }
+    }
+
+    /** The lost entries may have promoted the partition. If they have not, the metadata still refuse writes. */
+    void recovered() {
+        state = state.toBuilder().clearReadOnly().build();
+    }
+}
