@@ -5,6 +5,7 @@ import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
+import io.holdfast.node.backup.MirrorServices;
 import io.holdfast.node.compaction.Compactor;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
@@ -17,6 +18,7 @@ import io.holdfast.node.log.SubjectIndexer;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.monitor.GroupFigures;
+import io.holdfast.node.monitor.MirrorFigures;
 import io.holdfast.node.monitor.MonitorServices;
 import io.holdfast.node.monitor.TopicFigures;
 import io.holdfast.node.placement.RecoverySteps;
@@ -104,9 +106,11 @@ final class NodeServices {
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
         base.figures.register(new TopicFigures(node));
+        base.figures.register(new MirrorFigures(state));
         base.figures.register(new ProtocolMetrics(node.clients()));
         steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));
+        MirrorServices.add(node, log, consumerGroups.mirrored());
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
         steps.started(
                 "compaction",

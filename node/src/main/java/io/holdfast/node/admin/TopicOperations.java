@@ -30,6 +30,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.CreateTopicResponse;
 import io.holdfast.v1.DeleteTopicRequest;
@@ -39,6 +40,7 @@ import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.GetTopicResponse;
 import io.holdfast.v1.ListTopicsRequest;
 import io.holdfast.v1.ListTopicsResponse;
+import io.holdfast.v1.MirrorProgress;
 import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -200,7 +202,7 @@ public final class TopicOperations {
     private CompletableFuture<GetTopicResponse> getTopic(RequestContext context, GetTopicRequest request) {
         return CompletableFuture.completedFuture(GetTopicResponse.newBuilder()
                 .setHeader(headers.header())
-                .setTopic(toApi(state.topic(request.getName())))
+                .setTopic(described(state.image(), state.topic(request.getName())))
                 .build());
     }
 
@@ -209,7 +211,7 @@ public final class TopicOperations {
                 .filter(topic -> topic.getName().startsWith(request.getPrefix()))
                 .filter(topic -> !SystemTopics.isSystem(topic.getName()))
                 .filter(topic -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.getName()))
-                .map(topic -> toApi(topic).toBuilder()
+                .map(topic -> described(state.image(), topic)
                         .setDisplayName(DisplayNames.of(state.image(), topic))
                         .build())
                 .toList();
@@ -285,6 +287,9 @@ public final class TopicOperations {
 
     public static Topic toApi(TopicRow topic) {
         Topic.Builder shown = Topic.newBuilder();
+        if (topic.hasMirror()) {
+            shown.setMirror(topic.getMirror());
+        }
         if (topic.hasEntry()) {
             shown.setEntry(topic.getEntry());
         }
@@ -296,5 +301,13 @@ public final class TopicOperations {
                         .setPartitions(topic.getAssignmentsCount())
                         .setReplicas(topic.getReplicas()))
                 .build();
+    }
+
+    /** With the progress of its mirror. */
+    public static Topic.Builder described(MetadataImage image, TopicRow topic) {
+        MirrorProgress progress = image.mirrorReports().progress(topic, WallClock.millis());
+        return progress == null
+                ? toApi(topic).toBuilder()
+                : toApi(topic).toBuilder().setMirrorProgress(progress);
     }
 }

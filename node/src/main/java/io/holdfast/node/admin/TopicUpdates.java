@@ -6,6 +6,7 @@ import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
@@ -106,6 +107,12 @@ final class TopicUpdates {
             throw mismatch(request, topic);
         }
         TopicConfig wanted = wanted(topic, request);
+        if (!wanted.toBuilder()
+                .setReplicas(topic.getReplicas())
+                .build()
+                .equals(TopicOperations.toApi(topic).getConfig())) {
+            Mirrors.checkWritable(topic);
+        }
         if (wanted.getReplicas() != topic.getReplicas()) {
             TopicPlan.checkReplicas(wanted.getReplicas(), image);
         }

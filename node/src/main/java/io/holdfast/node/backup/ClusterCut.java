@@ -26,14 +26,13 @@ import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PartitionCut;
+import io.holdfast.v1.PartitionKeys;
 import io.holdfast.v1.QueueGroupCut;
 import io.holdfast.v1.QueuePositionCut;
 import io.holdfast.v1.TakeCutRequest;
 import io.holdfast.v1.TakeCutResponse;
 import io.holdfast.v1.TopicCut;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -54,7 +52,6 @@ import java.util.stream.Stream;
 final class ClusterCut {
     private static final Duration COMMIT_WAIT_MAX = Duration.ofSeconds(30);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final int CALLS_AT_ONCE = 64;
 
     private final NodeContext node;
     private final PartitionCuts partitions;
@@ -91,12 +88,14 @@ final class ClusterCut {
     }
 
     private static void checkNoSplit(MetadataImage image) {
-        for (TopicRow topic : topics(image)) {
-            if (TopicSplits.isUnderWay(topic)) {
-                throw Refusal.of(
-                        ErrorReason.ERROR_REASON_UNAVAILABLE,
-                        "try again in a moment: topic '" + topic.getName() + "' is getting more partitions");
-            }
+        topics(image).forEach(ClusterCut::checkNoSplit);
+    }
+
+    static void checkNoSplit(TopicRow topic) {
+        if (TopicSplits.isUnderWay(topic)) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: topic '" + topic.getName() + "' is getting more partitions");
         }
     }
 
@@ -156,24 +155,10 @@ final class ClusterCut {
 
     private CompletableFuture<?> forEachPartition(
             Stream<TopicRow> topics, BiFunction<RequestContext, GroupId, CompletableFuture<Void>> call) {
-        List<CompletableFuture<Void>> lanes =
-                new ArrayList<>(Collections.nCopies(CALLS_AT_ONCE, CompletableFuture.completedFuture(null)));
-        int count = 0;
-        for (GroupId partition : topics.flatMap(ClusterCut::partitionsOf).toList()) {
-            int lane = count++ % CALLS_AT_ONCE;
-            lanes.set(
-                    lane,
-                    lanes.get(lane)
-                            .thenComposeAsync(
-                                    ok -> call.apply(node.ownRequest().withDeadline(PATIENCE), partition),
-                                    node.executor()));
-        }
-        return CompletableFuture.allOf(lanes.toArray(CompletableFuture[]::new));
-    }
-
-    private static Stream<GroupId> partitionsOf(TopicRow topic) {
-        return IntStream.range(0, topic.getAssignmentsCount())
-                .mapToObj(partition -> MetadataImage.group(topic, partition));
+        return EachPartition.run(
+                topics,
+                node.executor(),
+                partition -> call.apply(node.ownRequest().withDeadline(PATIENCE), partition));
     }
 
     // ---- the response
@@ -197,7 +182,7 @@ final class ClusterCut {
                     .setName(deletedName(topic.getTopicId()))
                     .clearDeadLetters();
         }
-        partitionsOf(topic).forEach(partition -> cut.addPartitions(partitionCut(topic, partition)));
+        EachPartition.of(topic).forEach(partition -> cut.addPartitions(partitionCut(topic, partition)));
         for (GroupRow group : image.groups().of(topic.getName())) {
             QueueGroupCut.Builder one = groupCut(topic, group, partition -> true);
             DeclaredQueue queue = image.namespaces().queueOf(group);
@@ -237,22 +222,26 @@ final class ClusterCut {
         if (earlier != null) { // to delete an input marks it as done too
             cut.setStartOffset(earlier.getStartOffset());
         }
-        KeyRange keys = TopicKeys.range(topic, partition.partition());
-        cut.getKeysBuilder().setHashFirst(keys.getFirst()).setHashLast(keys.getLast());
-        PartitionAssignment assignment = topic.getAssignments(partition.partition());
+        return cut.setKeys(keys(topic, partition.partition()));
+    }
+
+    static PartitionKeys keys(TopicRow topic, int partition) {
+        KeyRange range = TopicKeys.range(topic, partition);
+        PartitionKeys.Builder keys =
+                PartitionKeys.newBuilder().setHashFirst(range.getFirst()).setHashLast(range.getLast());
+        PartitionAssignment assignment = topic.getAssignments(partition);
         if (assignment.hasParent()) {
-            cut.getKeysBuilder()
-                    .getSplitOffBuilder()
+            keys.getSplitOffBuilder()
                     .setParent(assignment.getParent().getPartition())
                     .setParentEnd(assignment.getParent().getEndOffset());
         }
-        return cut;
+        return keys.build();
     }
 
     /** @param isUsed false for the partitions that a deleted group has finished */
     private QueueGroupCut.Builder groupCut(TopicRow topic, GroupRow group, IntPredicate isUsed) {
         QueueGroupCut.Builder cut = QueueGroupCut.newBuilder().setGroup(QueueGroupOperations.toApi(group));
-        partitionsOf(topic).forEach(partition -> {
+        EachPartition.of(topic).forEach(partition -> {
             QueuePositionCut position = started(partition).get(group.getGroupId());
             if (position != null && isUsed.test(partition.partition())) {
                 cut.addPositions(position);

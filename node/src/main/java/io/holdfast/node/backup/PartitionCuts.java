@@ -75,14 +75,14 @@ final class PartitionCuts {
         return response.setPartition(cut).build();
     }
 
-    private static List<Long> bounds(List<OffsetRange> ranges, long end) {
+    static List<Long> bounds(List<OffsetRange> ranges, long end) {
         return ranges.stream()
                 .filter(range -> range.from() < end)
                 .flatMap(range -> Stream.of(range.from(), Math.min(end, range.until())))
                 .toList();
     }
 
-    private <T> CompletableFuture<T> ask(GroupId partition, Function<PartitionReplica, T> question) {
+    <T> CompletableFuture<T> ask(GroupId partition, Function<PartitionReplica, T> question) {
         PartitionReplica replica = node.state().requireReplica(partition);
         return replica.quietBarrier().thenApplyAsync(ok -> question.apply(replica), node.executor());
     }

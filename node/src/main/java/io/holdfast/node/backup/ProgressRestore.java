@@ -70,12 +70,12 @@ final class ProgressRestore {
         return write(context, request, partition, replica -> replica.relay().restore(request.getUnrelayedList()));
     }
 
-    private static Refusal notFound(String group) {
+    static Refusal notFound(String group) {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_GROUP_NOT_FOUND, "create group '" + group + "' first: it does not exist");
     }
 
-    private static QueueRestore checked(ByteString bytes) {
+    static QueueRestore checked(ByteString bytes) {
         try {
             if (bytes.size() <= QueueCuts.PART_BYTES_MAX) {
                 QueueRestore part = QueueRestore.parseFrom(bytes);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a partition must be compacted now, and which part of it. */
-final class CompactionDue {
+public final class CompactionDue {
     private static final long DIRTY_BYTES_MIN = 4 << 20;
     /** A partition above this size is not read completely for a few records. */
     private static final long SMALL_BYTES = 64 << 20;
@@ -80,7 +80,8 @@ final class CompactionDue {
         return config.hasAfter() ? Durations.toMillis(config.getAfter()) : AFTER_MS;
     }
 
-    private static long keepMs(Compaction config) {
+    /** How long a topic keeps its tombstones. */
+    public static long keepMs(Compaction config) {
         return config.hasKeepTombstones() ? Durations.toMillis(config.getKeepTombstones()) : KEEP_TOMBSTONES_MS;
     }
 }

@@ -14,6 +14,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
     private final ConsumerGroupTicker ticker;
     private final GroupExpiry expiry;
     private final GroupOffsets offsets;
+    private final MirroredOffsets mirrored;
     private final ConsumerGroupProgress progress;
     private final CoordinatedGroups coordinated;
 
@@ -27,6 +28,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
         progress = new ConsumerGroupProgress(node, shards, leaders);
         offsets = new GroupOffsets(state, shards, local, leaders, access, transactions);
         coordinated = new CoordinatedGroups(state, shards, local, leaders, outside, access, transactions);
+        mirrored = new MirroredOffsets(node, shards, local, outside);
         GroupLag lag = new GroupLag(state, local, node.forwarder());
         node.api().addInternal(new ConsumerGroupNodeOperations(shards, local).service());
         node.api()
@@ -41,6 +43,10 @@ public final class ConsumerGroupServices implements AutoCloseable {
         registry.register("holdfast.consumer.expelled", (Gauge<Long>) () -> state.replicas().values().stream()
                 .mapToLong(replica -> replica.consumerGroups().coordinator().expelled())
                 .sum());
+    }
+
+    public MirroredOffsets mirrored() {
+        return mirrored;
     }
 
     public ConsumerGroupProgress progress() {

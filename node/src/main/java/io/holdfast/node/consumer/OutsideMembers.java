@@ -43,6 +43,11 @@ final class OutsideMembers {
         return storeSubscriptions.get();
     }
 
+    boolean read(String group, String topic) {
+        return members(group).keySet().stream()
+                .anyMatch(member -> member.getTopicsList().contains(topic));
+    }
+
     boolean areIn(String group) {
         GatewayMembers known = gateway;
         return known != null && known.hasMembers(group);

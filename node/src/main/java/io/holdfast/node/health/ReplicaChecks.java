@@ -119,7 +119,7 @@ final class ReplicaChecks {
         MetadataImage before = image;
         image = state.image();
         Set<GroupId> added = new HashSet<>();
-        if (image.differsAtMostInNamespaces(before)) {
+        if (image.placesReplicasLike(before)) {
             return added;
         }
         replicas.keySet().removeIf(group -> group.isPartition() && !image.needs(group, state.nodeId()));

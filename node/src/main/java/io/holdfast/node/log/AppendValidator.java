@@ -4,6 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -178,14 +179,21 @@ public final class AppendValidator {
 
     /** Deletes the records before an offset from a partition that this node leads. Completes with the new start offset. */
     public CompletableFuture<Long> trim(GroupId group, long beforeOffset) {
+        Mirrors.checkWritable(state.image().topic(group.topicId()));
         if (state.image().holds().keepRecords()) {
             throw BackupHolds.refusal();
         }
         return leaderReplica(group).commands().trim(beforeOffset);
     }
 
-    /** The local replica. Fails if it does not lead or the disk is nearly full. */
+    /** The local replica. Fails if it does not lead, the disk is nearly full, or the topic is read-only. */
     PartitionReplica leader(GroupId group) {
+        PartitionReplica replica = leaderWithSpace(group);
+        Mirrors.checkWritable(state.image().topic(group.topicId()));
+        return replica;
+    }
+
+    PartitionReplica leaderWithSpace(GroupId group) {
         PartitionReplica replica = leaderReplica(group);
         if (diskFull.getAsBoolean()) {
             throw Refusal.later(

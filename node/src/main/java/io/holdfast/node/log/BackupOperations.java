@@ -4,14 +4,17 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.BackupServiceGrpc;
+import io.holdfast.v1.CopyBatchesRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PlacedBatch;
 import io.holdfast.v1.RestoreBatchesRequest;
@@ -21,8 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
-/** Restores records from a backup. */
+/** Restores records from a backup, or from the source of a mirror. */
 public final class BackupOperations {
     private static final int AT_A_TIME = 16;
     /** The most that the header of a batch takes in a Raft entry. */
@@ -63,25 +67,47 @@ public final class BackupOperations {
                         leader -> BackupServiceGrpc.newFutureStub(leader).restoreBatches(request));
     }
 
-    /** Restores batches. They bypass the queue of appends, so they have a limit of their own. */
     private CompletableFuture<RestoreBatchesResponse> restore(GroupId group, RestoreBatchesRequest request) {
+        return limited(() -> appends.restore(
+                        group,
+                        request.hasSkipFrom() ? request.getSkipFrom() : null,
+                        request.getFirstOffset(),
+                        request.getAppendTimeMs(),
+                        batches(request)))
+                .thenApply(end -> RestoreBatchesResponse.newBuilder()
+                        .setHeader(node.headers().header())
+                        .setNextOffset(end)
+                        .build());
+    }
+
+    /** For a mirror whose partition this node leads. Completes with the end of the log. */
+    public CompletableFuture<Long> copy(GroupId group, CopyBatchesRequest request) {
+        check(request.getBatches());
+        checkOffset(request.getNextOffset());
+        checkOffset(request.getStartOffset());
+        long start = node.state().image().holds().keepRecords() ? 0 : request.getStartOffset();
+        List<Placed> batches = batches(request.getBatches());
+        PartitionReplica replica = batches.isEmpty() ? appends.leaderReplica(group) : appends.leaderWithSpace(group);
+        return limited(() -> replica.commands()
+                .copy(
+                        MirrorCopy.newBuilder()
+                                .setEpoch(request.getEpoch())
+                                .setFromOffset(request.getBatches().getFirstOffset())
+                                .setNextOffset(request.getNextOffset())
+                                .setStartOffset(start)
+                                .build(),
+                        batches));
+    }
+
+    /** These batches bypass the queue of appends, so they have a limit of their own. */
+    private CompletableFuture<Long> limited(Supplier<CompletableFuture<Long>> write) {
         if (!room.tryAcquire()) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_OVERLOADED,
                     "send fewer batches at a time: the node is restoring too many",
                     RETRY_AFTER);
         }
-        CompletableFuture<Long> restored = FutureFailures.caught(() -> appends.restore(
-                group,
-                request.hasSkipFrom() ? request.getSkipFrom() : null,
-                request.getFirstOffset(),
-                request.getAppendTimeMs(),
-                batches(request)));
-        return restored.whenComplete((end, failure) -> room.release())
-                .thenApply(end -> RestoreBatchesResponse.newBuilder()
-                        .setHeader(node.headers().header())
-                        .setNextOffset(end)
-                        .build());
+        return FutureFailures.caught(write).whenComplete((end, failure) -> room.release());
     }
 
     private List<Placed> batches(RestoreBatchesRequest request) {
@@ -112,9 +138,7 @@ public final class BackupOperations {
         if (bytes > bytesMax) {
             throw Refusal.invalid("send batches of at most " + bytesMax + " bytes together, not of " + bytes);
         }
-        if (request.getFirstOffset() < 0 || request.getFirstOffset() > OFFSET_MAX) {
-            throw Refusal.invalid("use an offset of at most 2^62");
-        }
+        checkOffset(request.getFirstOffset());
         if (request.hasSkipFrom() && (request.getSkipFrom() < 0 || request.getSkipFrom() > request.getFirstOffset())) {
             throw Refusal.invalid("set skip_from to an offset from 0 to first_offset");
         }
@@ -143,6 +167,12 @@ public final class BackupOperations {
     private static void checkTime(long appendMs) {
         if (appendMs < 0 || appendMs > WallClock.millis() + CLOCKS_APART_MS) {
             throw Refusal.invalid("set the append time in milliseconds since 1970, not in the future");
+        }
+    }
+
+    private static void checkOffset(long offset) {
+        if (offset < 0 || offset > OFFSET_MAX) {
+            throw Refusal.invalid("use an offset of at most 2^62");
         }
     }
 }

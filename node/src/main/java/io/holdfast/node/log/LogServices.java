@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 public final class LogServices {
     private final AppendValidator appends;
     private final Reads reads;
+    private final BackupOperations restores;
     private final LogOperations operations;
 
     /** @param isDiskFull whether the node must refuse new records */
@@ -26,7 +27,8 @@ public final class LogServices {
         reads = new Reads(node);
         operations = new LogOperations(node, appends, reads, transactions);
         node.api().add(operations.service());
-        node.api().add(new BackupOperations(node, appends).service());
+        restores = new BackupOperations(node, appends);
+        node.api().add(restores.service());
         node.api()
                 .addInternal(ApiService.of(NodeProducerServiceGrpc.getServiceDescriptor())
                         .unary(NodeProducerServiceGrpc.getPublishEncodedMethod(), records()::publishEncoded)
@@ -43,6 +45,10 @@ public final class LogServices {
 
     public RecordPublisher records() {
         return operations.records();
+    }
+
+    public BackupOperations restores() {
+        return restores;
     }
 
     public Reads reads() {

@@ -208,7 +208,7 @@ public final class ReplicaReconciler implements Closeable {
 
     /** Temporary queues and bindings change often, and move no replica. */
     private static boolean isNews(MetadataImage image, @Nullable MetadataImage known) {
-        return known == null || !image.differsAtMostInNamespaces(known);
+        return known == null || !image.placesReplicasLike(known);
     }
 
     private void forget(GroupId group) {

@@ -16,6 +16,7 @@ import io.holdfast.v1.NodeState;
 import io.holdfast.v1.PartitionKeys;
 import io.holdfast.v1.Partitioner;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -178,6 +179,24 @@ public final class TopicPlan {
         } catch (IllegalArgumentException e) {
             throw Refusal.invalid(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** All partitions of a mirror whose source has this many. Only the new ones have replicas. */
+    public static CreateTopicCommand forMirror(
+            MetadataImage image, IntPredicate isDown, TopicRow topic, int partitions, int partitionsMax) {
+        int now = topic.getAssignmentsCount();
+        if (partitions < now) {
+            throw Refusal.invalid("delete topic '" + topic.getName() + "': it has more partitions than its source");
+        }
+        if (partitions > partitionsMax) {
+            throw Refusal.invalid("request at most " + partitionsMax + " partitions");
+        }
+        return CreateTopicCommand.newBuilder()
+                .setName(topic.getName())
+                .addAllAssignments(Collections.nCopies(now, PartitionAssignment.getDefaultInstance()))
+                .addAllAssignments(
+                        partitions == now ? List.of() : place(image, isDown, partitions - now, topic.getReplicas()))
+                .build();
     }
 
     /** If too few nodes take replicas, the partitions start with fewer. The {@link Planner} adds the others as soon as it can. */

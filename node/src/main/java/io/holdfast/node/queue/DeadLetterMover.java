@@ -6,6 +6,7 @@ import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.DeadLetterSource;
 import io.holdfast.consensus.queue.DeadLetterSource.DeadLetter;
@@ -124,6 +125,7 @@ final class DeadLetterMover {
     private CompletableFuture<Boolean> moveSome(PartitionReplica replica, long id) {
         GroupRow group = group(state.image(), id);
         if (group == null
+                || Mirrors.pauses(state.image(), group)
                 || !replica.isOpen()
                 || !replica.queues().coordinator().isActive()) {
             return CompletableFuture.completedFuture(false);

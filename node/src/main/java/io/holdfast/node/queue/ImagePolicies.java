@@ -2,6 +2,7 @@ package io.holdfast.node.queue;
 
 import io.holdfast.consensus.metadata.DeadLetterTargets;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.queue.GroupStart;
 import io.holdfast.consensus.queue.HeldKeys;
 import io.holdfast.consensus.queue.QueuePolicies;
@@ -25,6 +26,11 @@ public final class ImagePolicies implements QueuePolicies {
     public @Nullable QueuePolicy of(long groupId) {
         MetadataImage image = state.image();
         GroupRow group = image.groups().get(groupId);
+        if (group != null && Mirrors.pauses(image, group)) {
+            return of(group.toBuilder()
+                    .setConfig(group.getConfig().toBuilder().setPaused(true))
+                    .build());
+        }
         if (group != null && DeadLetterTargets.isAwaited(image, group)) {
             return of(group.toBuilder()
                     .setConfig(group.getConfig().toBuilder().setUnlimitedFailures(true))

@@ -1,8 +1,8 @@
 package io.holdfast.node.queue;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.queue.state.QueueCuts;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DeadNumbers;
 import io.holdfast.internal.v1.GroupRow;
@@ -61,19 +61,9 @@ final class Redrive implements Redriver {
         if (request.getDeadLetterState().isEmpty()) {
             return null;
         }
-        try {
-            DeadNumbers numbers = DeadNumbers.parseFrom(request.getDeadLetterState());
-            if (request.getPartitionsCount() == 1
-                    && numbers.getFirst() >= 0
-                    && numbers.getNext() >= numbers.getFirst()
-                    && numbers.getRedrivenList().stream()
-                            .allMatch(range -> range.getFrom() >= numbers.getFirst()
-                                    && range.getTo() > range.getFrom()
-                                    && range.getTo() <= numbers.getNext())) {
-                return numbers;
-            }
-        } catch (InvalidProtocolBufferException e) {
-            // the refusal follows below
+        DeadNumbers numbers = QueueCuts.deadNumbers(request.getDeadLetterState());
+        if (numbers != null && request.getPartitionsCount() == 1) {
+            return numbers;
         }
         throw Refusal.invalid("use the dead_letter_state of one partition as DescribeQueueGroup returned it");
     }

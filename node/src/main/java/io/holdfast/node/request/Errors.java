@@ -199,6 +199,7 @@ public final class Errors {
                     ERROR_REASON_MEMBER_FENCED,
                     ERROR_REASON_INSTANCE_IN_USE,
                     ERROR_REASON_SUBJECT_CLAIMED,
+                    ERROR_REASON_TOPIC_READ_ONLY,
                     ERROR_REASON_GROUP_NOT_EMPTY,
                     ERROR_REASON_DECLARATION_MISMATCH,
                     ERROR_REASON_QUEUE_LOCKED,

@@ -3,6 +3,7 @@ package io.holdfast.node.retention;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.Projects;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -79,6 +80,7 @@ public final class Retention implements AutoCloseable {
         Map<Long, TopicRow> topics = new HashMap<>();
         state.image().topics().values().stream()
                 .filter(topic -> topic.hasConfig() && !topic.getConfig().equals(TopicConfig.getDefaultInstance()))
+                .filter(topic -> !Mirrors.isReadOnly(topic)) // its source decides
                 .forEach(topic -> topics.put(topic.getTopicId(), topic));
         List<Candidate> candidates = new ArrayList<>();
         state.replicas().forEach((group, replica) -> {

@@ -1,5 +1,6 @@
 package io.holdfast.node.schedule;
 
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
@@ -42,16 +43,22 @@ final class ScheduleTicker implements AutoCloseable {
 
         for (PartitionReplica replica : state.openReplicas()) {
             if (replica.group().isLeader() && replica.isOpen()) {
-                replica.schedule().coordinator().setHeld(isHeld);
+                replica.schedule()
+                        .coordinator()
+                        .setHeld(isHeld || isReadOnly(replica.group().group()));
                 replica.schedule().coordinator().tick();
             }
         }
     }
 
+    private boolean isReadOnly(GroupId group) {
+        return Mirrors.isReadOnly(state.image().topic(group.topicId()));
+    }
+
     private void activateHibernated() {
         long now = clockMs.getAsLong();
         state.replicas().forEach((group, replica) -> {
-            if (replica.isOpen()) {
+            if (replica.isOpen() || isReadOnly(group)) {
                 activatedNanos.remove(group);
                 return;
             }

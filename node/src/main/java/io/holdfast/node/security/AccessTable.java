@@ -27,6 +27,7 @@ import io.holdfast.v1.ExplainRecordRequest;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.MetricServiceGrpc;
+import io.holdfast.v1.MirrorServiceGrpc;
 import io.holdfast.v1.PeekQueueGroupRequest;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
@@ -251,6 +252,17 @@ final class AccessTable {
                 AccessTable.<RestoreBatchesRequest>topic(
                                 ACTION_ALTER, one -> one.getPartition().getTopic())
                         .and(topic(ACTION_PUBLISH, one -> one.getPartition().getTopic())));
+
+        put(MirrorServiceGrpc.getDescribeMirrorMethod(), wholeBackup());
+        put(MirrorServiceGrpc.getExportOffsetsMethod(), wholeBackup());
+        put(MirrorServiceGrpc.getFollowSourceMethod(), cluster(ACTION_ALTER));
+        put(MirrorServiceGrpc.getSetMirrorRoleMethod(), cluster(ACTION_ALTER));
+        put(MirrorServiceGrpc.getDiscardDivergedMethod(), cluster(ACTION_ALTER));
+        // MirrorServices also checks ALTER for these four.
+        put(MirrorServiceGrpc.getCopyBatchesMethod(), cluster(ACTION_DESCRIBE));
+        put(MirrorServiceGrpc.getCopyQueuePositionMethod(), cluster(ACTION_DESCRIBE));
+        put(MirrorServiceGrpc.getCopyOffsetsMethod(), cluster(ACTION_DESCRIBE));
+        put(MirrorServiceGrpc.getReportMirrorsMethod(), cluster(ACTION_DESCRIBE));
 
         put(ClusterServiceGrpc.getDescribeClusterMethod(), cluster(ACTION_DESCRIBE));
         put(ClusterServiceGrpc.getListEventsMethod(), cluster(ACTION_DESCRIBE));

@@ -1,6 +1,7 @@
 package io.holdfast.node.queue.push;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.internal.v1.AcquireRequest;
 import io.holdfast.internal.v1.AcquireResponse;
@@ -103,6 +104,7 @@ final class Pusher {
                 && current != null
                 && serves(current)
                 && !current.getConfig().getPaused()
+                && !Mirrors.pauses(parts.node.state().image(), current)
                 && !current.getEntry().getDetached();
     }
 

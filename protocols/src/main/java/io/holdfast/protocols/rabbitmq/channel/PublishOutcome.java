@@ -17,6 +17,8 @@ enum PublishOutcome {
     NO_ROOM(Published.NOT_STORED),
     /** Its queue does not take such a message. */
     UNFIT(Published.NOT_STORED),
+    /** Its queue is a mirror. */
+    READ_ONLY(Published.NOT_STORED),
     /** Its queue did not answer in time, and may have it. */
     FAILED(Published.NOT_STORED);
 
@@ -33,6 +35,7 @@ enum PublishOutcome {
         return switch (result.getError().getReason()) {
             case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED -> GONE;
             case ERROR_REASON_TOPIC_FULL -> NO_ROOM;
+            case ERROR_REASON_TOPIC_READ_ONLY -> READ_ONLY;
             case ERROR_REASON_INVALID_REQUEST, ERROR_REASON_INVALID_BATCH, ERROR_REASON_RECORD_TOO_LARGE -> UNFIT;
             default -> FAILED;
         };
@@ -49,6 +52,7 @@ enum PublishOutcome {
 
     /** @throws Refusal if a queue that exists may not have its copy. Others can have theirs */
     void checkNotLost() {
+        checkWritable();
         if (this == REFUSED || this == NO_ROOM || this == UNFIT) {
             throw Refusal.of(
                             ErrorReason.ERROR_REASON_TOPIC_FULL,
@@ -61,6 +65,14 @@ enum PublishOutcome {
                             "try again: a queue lacks disk space, or did not confirm the message in time and may have it")
                     .withUnknownOutcome();
         }
+    }
+
+    /** A negative confirmation could not say why. */
+    PublishOutcome checkWritable() {
+        if (this == READ_ONLY) {
+            throw Refusal.readOnly("a queue or topic of the message");
+        }
+        return this;
     }
 
     PublishOutcome and(PublishOutcome other) {

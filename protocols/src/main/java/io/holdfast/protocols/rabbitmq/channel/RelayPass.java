@@ -175,7 +175,10 @@ final class RelayPass {
             }
             misses.merge(
                     logged.topic().getTopicId(),
-                    new Miss(logged.topic().getName(), offset, outcome == PublishOutcome.NO_ROOM),
+                    new Miss(
+                            logged.topic().getName(),
+                            offset,
+                            outcome == PublishOutcome.NO_ROOM || outcome == PublishOutcome.READ_ONLY),
                     (one, other) -> one.offset < other.offset ? one : other);
             return PublishOutcome.GONE;
         });

@@ -41,7 +41,10 @@ final class SessionChannel implements BrokerChannel {
     @Override
     public CompletableFuture<Published> publish(BrokerMessage message) {
         try {
-            return publisher.publish(withReplyAddress(message)).thenApply(parts.metrics()::published);
+            return publisher
+                    .publish(withReplyAddress(message))
+                    .thenApply(PublishOutcome::checkWritable)
+                    .thenApply(parts.metrics()::published);
         } catch (Refusal refusal) {
             return CompletableFuture.failedFuture(refusal);
         }
@@ -109,8 +112,10 @@ final class SessionChannel implements BrokerChannel {
                     (failure == null ? parts.metrics().commits : parts.metrics().failedCommits).inc();
                     held.forEach(message -> message.settle(failure == null ? Verdict.ACCEPT : Verdict.RELEASE));
                 })
-                .thenApply(outcomes ->
-                        outcomes.stream().map(parts.metrics()::published).toList());
+                .thenApply(outcomes -> outcomes.stream()
+                        .map(PublishOutcome::checkWritable)
+                        .map(parts.metrics()::published)
+                        .toList());
         committed = CompletableFuture.allOf(committed, result.exceptionally(failure -> List.of()));
         return result;
     }

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.exchange;
 
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
@@ -121,6 +122,11 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
                     && !clearing.contains(place)
                     && (topology.hosts().hasEnded(place) || silentNanos > SILENCE_MAX.toNanos())) {
                 clear(place);
+            }
+        }
+        for (Expiring one : expiring.values()) { // the source of a mirror has its consumers
+            if (Mirrors.isReadOnly(state.image().topic(one.queue.getLogged().getTopicId()))) {
+                one.dueNanos = now + one.after.toNanos();
             }
         }
         if (leads) {

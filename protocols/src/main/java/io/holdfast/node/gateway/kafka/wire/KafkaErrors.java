@@ -39,6 +39,7 @@ public final class KafkaErrors {
     public static final short INVALID_REPLICATION_FACTOR = 38;
     public static final short INVALID_CONFIG = 40;
     public static final short INVALID_REQUEST = 42;
+    public static final short POLICY_VIOLATION = 44;
     public static final short INVALID_PRODUCER_EPOCH = 47;
     public static final short INVALID_TXN_STATE = 48;
     public static final short INVALID_PRODUCER_ID_MAPPING = 49;
@@ -224,6 +225,7 @@ public final class KafkaErrors {
             case ERROR_REASON_RECORD_TOO_LARGE -> MESSAGE_TOO_LARGE;
             case ERROR_REASON_INVALID_BATCH -> INVALID_RECORD;
             case ERROR_REASON_INVALID_REQUEST -> INVALID_REQUEST;
+            case ERROR_REASON_TOPIC_READ_ONLY -> POLICY_VIOLATION;
             case ERROR_REASON_DATA_DAMAGED, ERROR_REASON_DISK_FULL -> KAFKA_STORAGE_ERROR;
             case ERROR_REASON_GROUP_NOT_FOUND -> GROUP_ID_NOT_FOUND;
             case ERROR_REASON_GROUP_NOT_EMPTY -> NON_EMPTY_GROUP;

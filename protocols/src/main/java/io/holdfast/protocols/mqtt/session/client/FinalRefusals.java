@@ -15,6 +15,7 @@ public final class FinalRefusals {
                             ERROR_REASON_QUOTA_EXCEEDED,
                             ERROR_REASON_TOPIC_FULL,
                             ERROR_REASON_INVALID_REQUEST,
+                            ERROR_REASON_TOPIC_READ_ONLY,
                             ERROR_REASON_INVALID_BATCH,
                             ERROR_REASON_RECORD_TOO_LARGE -> true;
                     default -> false;

@@ -1,0 +1,180 @@
+package io.holdfast.node.backup;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.TopicKeys;
+import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.partition.ReplicaLog;
+import io.holdfast.consensus.queue.GroupStart;
+import io.holdfast.consensus.queue.state.QueueCuts;
+import io.holdfast.consensus.queue.state.QueueTable;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.CutPositionsRequest;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.InspectPartitionRequest;
+import io.holdfast.internal.v1.InspectPartitionResponse;
+import io.holdfast.internal.v1.MirrorNodeServiceGrpc;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.admin.TopicOperations;
+import io.holdfast.node.compaction.CompactionDue;
+import io.holdfast.node.queue.QueueGroupOperations;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ConsumerGroupCut;
+import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.DescribeMirrorRequest;
+import io.holdfast.v1.DescribeMirrorResponse;
+import io.holdfast.v1.ExportOffsetsRequest;
+import io.holdfast.v1.ExportOffsetsResponse;
+import io.holdfast.v1.MirrorPartition;
+import io.holdfast.v1.QueueGroupCut;
+import io.holdfast.v1.QueuePositionCut;
+import io.holdfast.v1.TopicDefinition;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/** Tells a mirror what a topic and its groups have. Unlike a cut, it pauses nothing, and a partition can be missing. Any thread. */
+final class MirrorViews {
+    /** Less than a client waits for one attempt. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final NodeContext node;
+    private final PartitionCuts cuts;
+
+    MirrorViews(NodeContext node, PartitionCuts cuts) {
+        this.node = node;
+        this.cuts = cuts;
+    }
+
+    CompletableFuture<DescribeMirrorResponse> describe(RequestContext context, DescribeMirrorRequest request) {
+        TopicRow topic = node.state().topic(request.getTopic());
+        ClusterCut.checkNoSplit(topic);
+        MetadataImage image = node.state().image();
+        List<GroupRow> groups = List.copyOf(image.groups().of(topic.getName()));
+        RequestContext own = node.ownRequest().withDeadline(PATIENCE);
+        Map<Integer, InspectPartitionResponse> answers = new ConcurrentSkipListMap<>();
+        return EachPartition.run(
+                        Stream.of(topic),
+                        node.executor(),
+                        partition -> inspect(
+                                        own,
+                                        InspectPartitionRequest.newBuilder()
+                                                .setTopicId(partition.topicId())
+                                                .setPartition(partition.partition())
+                                                .addAllQueueGroups(groups)
+                                                .build())
+                                .exceptionally(failure -> InspectPartitionResponse.newBuilder()
+                                        .setPartition(
+                                                MirrorPartition.newBuilder().setError(Errors.item(failure)))
+                                        .addAllPositions(Collections.nCopies(
+                                                groups.size(), QueuePositionCut.getDefaultInstance()))
+                                        .build())
+                                .thenAccept(answer -> answers.put(partition.partition(), answer)))
+                .thenApplyAsync(ok -> response(image, topic, groups, answers.values()), node.executor());
+    }
+
+    private DescribeMirrorResponse response(
+            MetadataImage image,
+            TopicRow topic,
+            List<GroupRow> groups,
+            Collection<InspectPartitionResponse> partitions) {
+        DescribeMirrorResponse.Builder response = DescribeMirrorResponse.newBuilder()
+                .setHeader(node.headers().header())
+                .setTopic(TopicOperations.described(image, topic))
+                .setIdentity(node.state().publicClusterId() + "/" + topic.getTopicId())
+                .setDefinition(definition(topic));
+        if (topic.getConfig().hasCompaction()) {
+            response.setKeepTombstones(
+                    Durations.fromMillis(CompactionDue.keepMs(topic.getConfig().getCompaction())));
+        }
+        partitions.forEach(one -> response.addPartitions(one.getPartition()));
+        for (int g = 0; g < groups.size(); g++) {
+            QueueGroupCut.Builder group =
+                    response.addQueueGroupsBuilder().setGroup(QueueGroupOperations.toApi(groups.get(g)));
+            DeclaredQueue queue = image.namespaces().queueOf(groups.get(g));
+            if (queue != null) {
+                group.setQueue(queue);
+            }
+            for (InspectPartitionResponse one : partitions) {
+                group.addPositions(one.getPositions(g));
+            }
+        }
+        return response.build();
+    }
+
+    private static TopicDefinition.Builder definition(TopicRow topic) {
+        TopicDefinition.Builder definition = TopicDefinition.newBuilder()
+                .setConfig(topic.getConfig().toBuilder().setPartitions(topic.getAssignmentsCount()))
+                .setDeadLetters(topic.getDeadLettersOf() != 0);
+        for (int p = 0; TopicKeys.hasGrown(topic) && p < topic.getAssignmentsCount(); p++) {
+            definition.addKeys(ClusterCut.keys(topic, p));
+        }
+        return topic.hasEntry() ? definition.setEntry(topic.getEntry()) : definition;
+    }
+
+    CompletableFuture<InspectPartitionResponse> inspect(RequestContext context, InspectPartitionRequest request) {
+        GroupId partition = GroupId.ofPartition(request.getTopicId(), request.getPartition());
+        return node.forwarder()
+                .run(
+                        context,
+                        partition,
+                        () -> cuts.ask(partition, replica -> inspect(replica, request.getQueueGroupsList())),
+                        leader -> MirrorNodeServiceGrpc.newFutureStub(leader).inspectPartition(request));
+    }
+
+    /** Entries are applied meanwhile, so each offset is read before those that must not be lower. */
+    private InspectPartitionResponse inspect(PartitionReplica replica, List<GroupRow> groups) {
+        InspectPartitionResponse.Builder response = InspectPartitionResponse.newBuilder();
+        Map<Long, QueuePositionCut> started = groups.isEmpty() ? Map.of() : replica.ask(QueueTable.TYPE, QueueCuts::of);
+        for (GroupRow group : groups) {
+            QueuePositionCut position = started.get(group.getGroupId());
+            response.addPositions(
+                    position != null
+                            ? position
+                            : QueuePositionCut.newBuilder()
+                                    .setFloor(GroupStart.of(group).in(replica.queues()))
+                                    .build());
+        }
+        ReplicaLog log = replica.log();
+        long start = log.startOffset();
+        long stable = Math.max(start, replica.stableOffset());
+        response.getPartitionBuilder()
+                .setStartOffset(start)
+                .setStableOffset(stable)
+                .setHighWatermark(Math.max(stable, replica.highWatermark()))
+                .setRecordsEnd(log.recordsEnd(stable))
+                .addAllSkipped(log.skipped().bounds())
+                .addAllUnrelayed(PartitionCuts.bounds(replica.relay().unfinished(0, Integer.MAX_VALUE), stable))
+                .setPromotedAt(log.mirror().getPromotedAt())
+                .setMissed(log.mirror().getMissed())
+                .setLeaderAddress(node.state().apiAddress(node.state().nodeId()));
+        return response.build();
+    }
+
+    CompletableFuture<ExportOffsetsResponse> offsets(RequestContext context, ExportOffsetsRequest request) {
+        Collection<ConsumerGroupCut> groups = new ConcurrentLinkedQueue<>();
+        return EachPartition.run(
+                        Stream.ofNullable(node.state().image().topic(Topics.CONSUMER_GROUPS)),
+                        node.executor(),
+                        shard -> cuts.positions(
+                                        context,
+                                        CutPositionsRequest.newBuilder()
+                                                .setTopicId(shard.topicId())
+                                                .setPartition(shard.partition())
+                                                .build())
+                                .thenAccept(answer -> groups.addAll(answer.getConsumerGroupsList())))
+                .thenApply(ok -> ExportOffsetsResponse.newBuilder()
+                        .setHeader(node.headers().header())
+                        .addAllGroups(groups)
+                        .build());
+    }
+}
