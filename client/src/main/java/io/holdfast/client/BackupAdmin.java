@@ -167,6 +167,13 @@ public final class BackupAdmin {
      *     with 64 bytes more for each, exceed the node's limit for a batch; INVALID_REQUEST below feature level 3
      */
     public long restore(TopicPartition partition, long from, List<RestoredBatch> batches) {
+        return restore(
+                partition,
+                placed(partition, from, batches),
+                batches.get(batches.size() - 1).endOffset());
+    }
+
+    static RestoreBatchesRequest placed(TopicPartition partition, long from, List<RestoredBatch> batches) {
         RestoreBatchesRequest.Builder request = RestoreBatchesRequest.newBuilder()
                 .setPartition(CommonMessages.toProto(partition))
                 .setFirstOffset(from);
@@ -176,8 +183,7 @@ public final class BackupAdmin {
                     .setAppendTimeMs(batch.appendTimeMs())
                     .setBatch(UnsafeByteOperations.unsafeWrap(batch.bytes())));
         }
-        return restore(
-                partition, request.build(), batches.get(batches.size() - 1).endOffset());
+        return request.build();
     }
 
     /**

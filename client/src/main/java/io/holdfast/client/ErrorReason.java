@@ -106,5 +106,7 @@ public enum ErrorReason {
     /** A snapshot has this name already. */
     SNAPSHOT_EXISTS,
     /** No open connection has this id. */
-    CONNECTION_NOT_FOUND
+    CONNECTION_NOT_FOUND,
+    /** The topic is a mirror, or was demoted. */
+    TOPIC_READ_ONLY
 }

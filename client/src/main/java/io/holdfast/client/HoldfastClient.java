@@ -143,6 +143,11 @@ public final class HoldfastClient implements AutoCloseable {
         return new BackupAdmin(calls);
     }
 
+    /** The steps of a mirror. */
+    public MirrorAdmin mirrors() {
+        return new MirrorAdmin(calls);
+    }
+
     /** Publishes and subscribes to subjects, and makes and answers requests. */
     public Subjects subjects() {
         return subjects;

@@ -67,7 +67,7 @@ public final class ProjectBackups {
         }
     }
 
-    private static <T> T parse(Parser<T> parser, byte[] entry) {
+    static <T> T parse(Parser<T> parser, byte[] entry) {
         try {
             return parser.parseFrom(entry);
         } catch (InvalidProtocolBufferException e) {

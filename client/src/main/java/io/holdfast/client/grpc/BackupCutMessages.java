@@ -56,7 +56,7 @@ public final class BackupCutMessages {
                         cut.getScheduled(), cut.getScheduleEnd(), Set.copyOf(cut.getUncommittedScheduledList())));
     }
 
-    private static BackupCut.Queue queue(QueueGroupCut cut) {
+    static BackupCut.Queue queue(QueueGroupCut cut) {
         return new BackupCut.Queue(
                 QueueGroupMessages.fromProto(cut.getGroup()),
                 cut.hasQueue() ? ExchangeMessages.fromProto(cut.getQueue(), null) : null,
@@ -72,7 +72,7 @@ public final class BackupCutMessages {
                 cut.getDeadLettersList().stream().map(ByteString::toByteArray).toList());
     }
 
-    private static BackupCut.Offsets offsets(ConsumerGroupCut cut) {
+    public static BackupCut.Offsets offsets(ConsumerGroupCut cut) {
         return new BackupCut.Offsets(
                 ConsumerGroupMessages.fromProto(cut.getGroup()),
                 cut.getOffsetsList().stream()

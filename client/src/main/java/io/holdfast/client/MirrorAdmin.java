@@ -1,0 +1,227 @@
+package io.holdfast.client;
+
+import com.google.common.collect.Iterables;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.holdfast.client.grpc.BackupCutMessages;
+import io.holdfast.client.grpc.CommonMessages;
+import io.holdfast.client.grpc.ConsumerGroupMessages;
+import io.holdfast.client.grpc.GrpcErrors;
+import io.holdfast.client.grpc.MirrorMessages;
+import io.holdfast.v1.CopyBatchesRequest;
+import io.holdfast.v1.CopyBatchesResponse;
+import io.holdfast.v1.CopyOffsetsRequest;
+import io.holdfast.v1.CopyQueuePositionRequest;
+import io.holdfast.v1.DescribeMirrorRequest;
+import io.holdfast.v1.DescribeMirrorResponse;
+import io.holdfast.v1.DiscardDivergedRequest;
+import io.holdfast.v1.ExportOffsetsRequest;
+import io.holdfast.v1.FollowSourceRequest;
+import io.holdfast.v1.MirrorRole;
+import io.holdfast.v1.MirrorServiceGrpc;
+import io.holdfast.v1.QueueGroupCut;
+import io.holdfast.v1.ReportMirrorsRequest;
+import io.holdfast.v1.SetMirrorRoleRequest;
+import io.holdfast.v1.TopicDefinition;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The steps of {@code holdfast mirror}. A write takes the status of its topic, and fails with VERSION_MISMATCH if the role has changed
+ * since. Each can be repeated. Methods block and throw {@link HoldfastException}. Thread-safe.
+ */
+public final class MirrorAdmin {
+    private static final long ROLE_MINUTES_MAX = 10;
+    private static final int OFFSET_BYTES_PER_CALL = 24 << 10;
+    private static final int REPORTS_PER_CALL = 50;
+
+    private final UnaryCalls calls;
+
+    MirrorAdmin(UnaryCalls calls) {
+        this.calls = calls;
+    }
+
+    /** All topics, also those that are no mirrors. It includes every change that was made before the call, or fails. */
+    public List<MirrorStatus> list() {
+        return new TopicAdmin(calls).rows("", true).map(MirrorMessages::status).toList();
+    }
+
+    /** The topics that have a role, as the answering node knows them. It needs no majority. */
+    public List<MirrorStatus> known() {
+        return new TopicAdmin(calls)
+                .rows("", false)
+                .filter(topic -> topic.hasMirror())
+                .map(MirrorMessages::status)
+                .toList();
+    }
+
+    public MirroredTopic describe(String topic) {
+        DescribeMirrorResponse response = call(service -> service.describeMirror(
+                DescribeMirrorRequest.newBuilder().setTopic(topic).build()));
+        return MirrorMessages.fromProto(
+                response,
+                ProjectBackups.entries(
+                        Stream.of(), response.getQueueGroupsList().stream().map(QueueGroupCut::getGroup)));
+    }
+
+    /** Of all consumer groups. */
+    public List<BackupCut.Offsets> offsets() {
+        return call(service -> service.exportOffsets(ExportOffsetsRequest.getDefaultInstance()))
+                .getGroupsList()
+                .stream()
+                .map(BackupCutMessages::offsets)
+                .toList();
+    }
+
+    /**
+     * Gives the topic with the source's name its definition.
+     *
+     * @param epoch 0 creates the topic
+     * @param replicas of a new topic; 0 for the default
+     */
+    public void follow(MirroredTopic source, long epoch, int replicas) {
+        FollowSourceRequest.Builder request = FollowSourceRequest.newBuilder()
+                .setTopic(source.name())
+                .setEpoch(epoch)
+                .setSource(source.identity())
+                .setDefinition(ProjectBackups.parse(TopicDefinition.parser(), source.definition()))
+                .setReplicas(replicas);
+        source.queueGroups().forEach(one -> request.addQueueGroups(one.group().name()));
+        call(service -> service.followSource(request.build()));
+    }
+
+    /** Makes a topic read-only. When it returns, no partition takes records of clients. */
+    public void demote(MirrorStatus topic) {
+        setRole(topic, MirrorRole.MIRROR_ROLE_FOLLOWING, 0);
+    }
+
+    /** Ends the copy of records, and lets each partition leave out so many offsets. */
+    public void beginPromotion(MirrorStatus topic, long skip) {
+        setRole(topic, MirrorRole.MIRROR_ROLE_PROMOTING, skip);
+    }
+
+    public void finishPromotion(MirrorStatus topic) {
+        setRole(topic, MirrorRole.MIRROR_ROLE_PROMOTED, 0);
+    }
+
+    private void setRole(MirrorStatus status, MirrorRole role, long skip) {
+        SetMirrorRoleRequest request = SetMirrorRoleRequest.newBuilder()
+                .setTopic(status.topic().name())
+                .setTopicId(status.topic().id())
+                .setEpoch(status.epoch())
+                .setRole(role)
+                .setSkip(skip)
+                .build();
+        calls.call(
+                true,
+                null,
+                channel -> MirrorServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(ROLE_MINUTES_MAX, TimeUnit.MINUTES)
+                        .setMirrorRole(request));
+    }
+
+    /**
+     * A part of a source's log.
+     *
+     * @param from where the target must end
+     * @param batches as for {@link BackupAdmin#restore(TopicPartition, long, List)}, or none
+     * @param next where the target ends afterwards
+     * @param start the target deletes or skips the offsets before it
+     */
+    public record Part(long from, List<RestoredBatch> batches, long next, long start) {}
+
+    /** Has no effect if the partition ends at another offset than the part begins. Returns its end in either case. */
+    public long copyBatches(MirroredTopic target, int partition, Part part) {
+        CopyBatchesRequest request = CopyBatchesRequest.newBuilder()
+                .setEpoch(target.status().epoch())
+                .setBatches(BackupAdmin.placed(target.status().partition(partition), part.from(), part.batches()))
+                .setNextOffset(part.next())
+                .setStartOffset(part.start())
+                .build();
+        String leader = target.partitions().get(partition).leader();
+        return calls.call(true, leader.isEmpty() ? null : leader, channel -> send(channel, request))
+                .getNextOffset();
+    }
+
+    /** gRPC refuses a message above the node's limit by itself, without details. */
+    private static CopyBatchesResponse send(Channel channel, CopyBatchesRequest request) {
+        try {
+            return UnaryCalls.timed(MirrorServiceGrpc.newBlockingStub(channel)).copyBatches(request);
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
+                    && GrpcErrors.of(e).details().isEmpty()) {
+                throw HoldfastException.notApplied(
+                        ErrorReason.RECORD_TOO_LARGE,
+                        "send fewer bytes: " + e.getStatus().getDescription());
+            }
+            throw e;
+        }
+    }
+
+    public void copyPosition(MirrorStatus target, int partition, String group, BackupCut.QueuePosition position) {
+        CopyQueuePositionRequest request = CopyQueuePositionRequest.newBuilder()
+                .setEpoch(target.epoch())
+                .setPartition(CommonMessages.toProto(target.partition(partition)))
+                .setGroup(group)
+                .setPosition(MirrorMessages.toProto(position))
+                .build();
+        call(service -> service.copyQueuePosition(request));
+    }
+
+    /**
+     * @param offsets none: the topic only keeps its records for the group
+     * @return false if the group keeps some of its offsets, because it reads or has read the mirror
+     */
+    public boolean copyOffsets(MirrorStatus target, ConsumerGroup group, List<BackupCut.Offset> offsets) {
+        Iterator<BackupCut.Offset> rest = offsets.iterator();
+        boolean hasOwn = false;
+        do {
+            CopyOffsetsRequest.Builder request = CopyOffsetsRequest.newBuilder()
+                    .setEpoch(target.epoch())
+                    .setTopic(target.topic().name())
+                    .setGroup(group.name())
+                    .setConfig(ConsumerGroupMessages.toProto(group.config()));
+            for (int bytes = 0; rest.hasNext() && bytes < OFFSET_BYTES_PER_CALL; ) {
+                BackupCut.Offset one = rest.next();
+                bytes += Long.BYTES
+                        + request.addOffsetsBuilder()
+                                .setPartition(one.partition())
+                                .setOffset(one.offset())
+                                .setMetadata(one.metadata())
+                                .build()
+                                .getSerializedSize();
+            }
+            hasOwn |= call(service -> service.copyOffsets(request.build())).getHasOwnOffsets();
+        } while (rest.hasNext());
+        return !hasOwn;
+    }
+
+    /** Removes the records from an offset to the end of a read-only partition. */
+    public void discard(MirrorStatus target, int partition, long from, long end) {
+        DiscardDivergedRequest request = DiscardDivergedRequest.newBuilder()
+                .setEpoch(target.epoch())
+                .setPartition(CommonMessages.toProto(target.partition(partition)))
+                .setFromOffset(from)
+                .setUntilOffset(end)
+                .build();
+        call(service -> service.discardDiverged(request));
+    }
+
+    public void report(Map<Long, MirrorStatus.Progress> byTopicId) {
+        for (List<Map.Entry<Long, MirrorStatus.Progress>> some :
+                Iterables.partition(byTopicId.entrySet(), REPORTS_PER_CALL)) {
+            ReportMirrorsRequest.Builder request = ReportMirrorsRequest.newBuilder();
+            some.forEach(one -> request.putTopics(one.getKey(), MirrorMessages.toProto(one.getValue())));
+            call(service -> service.reportMirrors(request.build()));
+        }
+    }
+
+    private <T> T call(Function<MirrorServiceGrpc.MirrorServiceBlockingStub, T> request) {
+        return calls.repeat(MirrorServiceGrpc::newBlockingStub, request);
+    }
+}
