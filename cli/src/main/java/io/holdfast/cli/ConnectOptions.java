@@ -55,6 +55,19 @@ public final class ConnectOptions {
     @Nullable
     String user;
 
+    private String variablePrefix = "HOLDFAST_";
+
+    /** For a second cluster, whose credentials are in HOLDFAST_SOURCE_USER and so on. */
+    public static ConnectOptions ofSource(
+            List<String> addresses, @Nullable String context, @Nullable Path certificates) {
+        ConnectOptions options = new ConnectOptions();
+        options.addresses = addresses;
+        options.context = context;
+        options.certificates = certificates;
+        options.variablePrefix = "HOLDFAST_SOURCE_";
+        return options;
+    }
+
     /**
      * Connects to the chosen nodes.
      *
@@ -70,7 +83,7 @@ public final class ConnectOptions {
         Context from = context();
         List<String> chosen = addresses.stream().map(String::strip).toList();
         if (chosen.isEmpty()) {
-            String other = from.address().isEmpty() ? variable("HOLDFAST_ADDRESS") : from.address();
+            String other = from.address().isEmpty() ? variable("ADDRESS") : from.address();
             chosen = other == null ? List.of("127.0.0.1:7400") : List.of(other.split("\\s*,\\s*"));
         }
         List<String> unknown =
@@ -91,8 +104,8 @@ public final class ConnectOptions {
 
     /** The context to use. None if an address is given, because certificates are valid for one cluster only. */
     private Context context() {
-        String name = context != null ? context : variable("HOLDFAST_CONTEXT");
-        if (!addresses.isEmpty() || (name == null && variable("HOLDFAST_ADDRESS") != null)) {
+        String name = context != null ? context : variable("CONTEXT");
+        if (!addresses.isEmpty() || (name == null && variable("ADDRESS") != null)) {
             if (context != null) {
                 throw new IllegalArgumentException("give --context or --address, not both");
             }
@@ -111,7 +124,7 @@ public final class ConnectOptions {
         if (certificates != null) {
             return certificates;
         }
-        String folder = variable("HOLDFAST_CERTIFICATES");
+        String folder = variable("CERTIFICATES");
         if (folder == null) {
             folder = from.certificates().isEmpty() ? null : from.certificates();
         }
@@ -120,23 +133,24 @@ public final class ConnectOptions {
 
     /** Passwords and keys come from the environment, because other users of the machine can read a command line. */
     private @Nullable Credentials credentials(Context from) {
-        String name = user != null ? user : variable("HOLDFAST_USER");
+        String name = user != null ? user : variable("USER");
         if (name == null && !from.user().isEmpty()) {
             name = from.user();
         }
         if (name != null) {
-            String password = variable("HOLDFAST_PASSWORD");
+            String password = variable("PASSWORD");
             if (password == null) {
-                throw new IllegalArgumentException("set HOLDFAST_PASSWORD to the password of user '" + name + "'");
+                throw new IllegalArgumentException(
+                        "set " + variablePrefix + "PASSWORD to the password of user '" + name + "'");
             }
             return Credentials.password(name, password);
         }
-        String key = variable("HOLDFAST_API_KEY");
+        String key = variable("API_KEY");
         return key == null ? null : Credentials.apiKey(key);
     }
 
-    private static @Nullable String variable(String name) {
-        String value = System.getenv(name);
+    private @Nullable String variable(String name) {
+        String value = System.getenv(variablePrefix + name);
         return value == null || value.isBlank() ? null : value.trim();
     }
 

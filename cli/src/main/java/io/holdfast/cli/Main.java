@@ -9,6 +9,7 @@ import io.holdfast.cli.doctor.DoctorCommand;
 import io.holdfast.cli.exchange.DeclaredQueueCommand;
 import io.holdfast.cli.exchange.ExchangeCommand;
 import io.holdfast.cli.exchange.NamespaceCommand;
+import io.holdfast.cli.mirror.MirrorCommand;
 import io.holdfast.cli.queue.DlqCommand;
 import io.holdfast.cli.queue.ExplainCommand;
 import io.holdfast.cli.queue.QueueCommand;
@@ -92,6 +93,7 @@ public final class Main extends CommandGroup {
             ApplyCommand.class,
             ExportCommand.class,
             BackupCommand.class,
+            MirrorCommand.class,
             ClusterCommand.class,
             NodeCommand.class,
             ContextCommand.class,

@@ -10,17 +10,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Runs tasks on a few threads. */
-final class Parallel {
+public final class Parallel {
     private static final int THREADS = 4;
 
     private Parallel() {}
 
-    interface Task {
+    /** A piece of work. */
+    public interface Task {
         void run() throws IOException;
     }
 
     /** Returns when all tasks are done. If a task fails, throws its exception and starts no more tasks. */
-    static void run(List<Task> tasks) throws IOException {
+    public static void run(List<Task> tasks) throws IOException {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
             List<Future<?>> running = new ArrayList<>();

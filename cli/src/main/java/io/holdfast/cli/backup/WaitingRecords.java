@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The records of a topic that were scheduled when the backup was made. A restore that continues after an interruption finds some
  * of them scheduled again, and some in the log already.
  */
-final class WaitingRecords {
+public final class WaitingRecords {
     private static final int PAGE_RECORDS = 1000;
     private static final int SENT_AT_ONCE = 100;
     private static final int BYTES_AT_ONCE = 512 << 10;
@@ -44,14 +44,14 @@ final class WaitingRecords {
     private record Attribute(String name, @Nullable ByteBuffer value) {}
 
     /** @param topic its name in the cluster */
-    WaitingRecords(HoldfastClient client, String topic, List<ScheduledRecord> waiting) {
+    public WaitingRecords(HoldfastClient client, String topic, List<ScheduledRecord> waiting) {
         this.client = client;
         this.topic = topic;
         this.waiting = waiting;
     }
 
     /** All scheduled records of a topic; none if it was deleted. */
-    static List<ScheduledRecord> of(HoldfastClient client, Topic topic) throws IOException {
+    public static List<ScheduledRecord> of(HoldfastClient client, Topic topic) throws IOException {
         List<ScheduledRecord> records = new ArrayList<>();
         Deletions.skipping(() -> records.addAll(list(client, topic.name())));
         records.removeIf(one -> !one.id().endsWith("-" + topic.id())); // of a new topic with the name
@@ -74,7 +74,7 @@ final class WaitingRecords {
      *
      * @param ends where the partitions end in the backup
      */
-    void restore(List<Long> ends) {
+    public void restore(List<Long> ends) {
         for (int p = 0; p < ends.size(); p++) {
             int partition = p;
             List<ScheduledRecord> ofPartition =

@@ -2,6 +2,8 @@ package io.holdfast.cli.declare;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import io.holdfast.cli.Output;
+import io.holdfast.cli.RemoteStorage;
 import io.holdfast.cli.declare.SubjectMoves.Step;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupConfig;
@@ -117,6 +119,7 @@ final class DeclaredChanges {
     /** @param obstacle see {@link Step} */
     private void topic(String name, TopicConfig config, @Nullable String obstacle) {
         String where = "topic " + name;
+        RemoteStorage.note(name, config).ifPresent(Output::error);
         Topic present = topics.get(name);
         if (present == null) {
             newTopics.add(name);

@@ -10,6 +10,7 @@ import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.NodeDescription;
 import io.holdfast.client.NodeState;
 import io.holdfast.client.PartitionDescription;
@@ -85,6 +86,7 @@ final class ClusterExamination {
         new EngineExamination(findings).run(client.cluster());
         List<Topic> topics = client.topics().list();
         topics(topics, health);
+        new MirrorExamination(findings).run(client, topics);
         queueGroups(new ClientExamination(client.connections(), findings).run());
         consumerGroups();
         new TransactionExamination(
@@ -340,8 +342,15 @@ final class ClusterExamination {
     }
 
     private void queueGroups(boolean listsClients) {
+        Set<String> mirrored = client.mirrors().known().stream()
+                .flatMap(one ->
+                        one.queueGroups().stream().map(group -> one.topic().name() + "/" + group))
+                .collect(Collectors.toSet());
         int looked = 0;
         for (QueueGroup group : client.queueGroups().list()) {
+            if (mirrored.contains(group.topic() + "/" + group.name())) {
+                continue;
+            } // its members are at the source
             looked++;
             String stored = "queue group " + group.topic() + "/" + group.name();
             String name = group.displayName().isEmpty() ? stored : group.displayName() + " (" + stored + ")";
@@ -390,11 +399,16 @@ final class ClusterExamination {
     }
 
     private void consumerGroups() {
+        Set<String> mirrors = client.mirrors().known().stream()
+                .filter(MirrorStatus::isReadOnly)
+                .map(one -> one.topic().name())
+                .collect(Collectors.toSet());
         int looked = 0;
         for (ConsumerGroup group : client.consumerGroups().list()) {
             looked++;
             ConsumerGroupDescription described = client.consumerGroups().describe(group.name());
             long lag = described.partitions().stream()
+                    .filter(one -> !mirrors.contains(one.partition().topic()))
                     .mapToLong(ConsumerGroupDescription.Partition::lag)
                     .sum();
             ClientExamination.members(described, findings);

@@ -1,0 +1,26 @@
+package io.holdfast.cli.doctor;
+
+import io.holdfast.cli.RemoteStorage;
+import io.holdfast.cli.mirror.StatusText;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.Topic;
+import java.util.List;
+
+/** Looks for mirrors that do not copy, and for settings from Kafka that have no effect. */
+record MirrorExamination(Findings findings) {
+    void run(HoldfastClient client, List<Topic> topics) {
+        topics.forEach(topic -> RemoteStorage.note(topic)
+                .ifPresent(note -> findings.warning(note, "check that the disks have room for its whole retention")));
+        for (MirrorStatus mirror : client.mirrors().known()) {
+            String problem = StatusText.problem(mirror);
+            if (!problem.isEmpty()) {
+                findings.warning(
+                        "mirror " + mirror.topic().name() + ": " + problem,
+                        mirror.role() == MirrorStatus.Role.PROMOTING
+                                ? "run holdfast mirror promote again"
+                                : "check that holdfast mirror run is running, and read its output");
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.holdfast.cli.mirror;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.cli.Output;
+import io.holdfast.cli.RecordText;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.Position;
+import io.holdfast.client.Reader;
+import io.holdfast.client.ReaderSettings;
+import io.holdfast.client.ReceivedRecord;
+import io.holdfast.storage.log.DurableDirectory;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** Makes topics read-only, and takes out the records that a forced promotion has left behind in them. */
+record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
+    void demote() {
+        for (MirrorStatus topic : choice.in(client)) {
+            if (!isPlan) {
+                client.mirrors().demote(topic);
+            }
+            Output.line((isPlan ? "would demote" : "demoted") + " topic "
+                    + topic.topic().name() + ": it takes no records, and its queue groups deliver none");
+        }
+    }
+
+    /** No record is removed before all are on the disk. */
+    void demoteFor(MirrorSource source, Path file) throws IOException {
+        if (Files.exists(file)) {
+            throw new IllegalArgumentException("name a new file for --save: " + file + " exists");
+        }
+        successors(source); // before anything changes
+        demote();
+        List<Lineage> topics = successors(source);
+        if (isPlan) {
+            topics.forEach(both -> Output.line("would save up to "
+                    + IntStream.range(0, both.to().partitions().size())
+                            .mapToLong(p -> both.to().partitions().get(p).offsetsFrom(both.divergesAt(p)))
+                            .sum()
+                    + " records of topic " + both.to().name() + ", which the source lacks"));
+            return;
+        }
+        if (!topics.stream().allMatch(Lineage::isSettled)) {
+            throw new IOException(
+                    "run the command again in a moment: a partition does not answer, or has an open transaction");
+        }
+        Output.line("saved " + save(topics, file) + " records that the source lacks to " + file);
+        topics.forEach(this::discard);
+    }
+
+    private List<Lineage> successors(MirrorSource source) throws IOException {
+        DescribedTopics sources = source.describe(choice, new Notes());
+        List<Lineage> topics = new ArrayList<>();
+        for (MirrorStatus topic : choice.in(client)) {
+            String name = topic.topic().name();
+            MirroredTopic from = sources.found().get(name);
+            Lineage both =
+                    from == null ? null : new Lineage(from, client.mirrors().describe(name));
+            if (both != null && both.isSuccessor()) {
+                topics.add(both);
+            } else if (both == null || !both.isFollowing() || !topic.isReadOnly()) {
+                throw new IOException("check the source, or leave out topic " + name + " with --except: "
+                        + sources.failures().getOrDefault(name, "the source has no promoted mirror of it"));
+            }
+        }
+        return topics;
+    }
+
+    private long save(List<Lineage> topics, Path file) throws IOException {
+        long count = 0;
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            Writer out = new OutputStreamWriter(Channels.newOutputStream(channel), UTF_8);
+            for (Lineage both : topics) {
+                for (int p : diverged(both)) {
+                    count += save(both, p, out);
+                }
+            }
+            out.flush();
+            channel.force(true);
+        }
+        DurableDirectory.force(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+        return count;
+    }
+
+    private long save(Lineage both, int partition, Writer out) throws IOException {
+        long count = 0;
+        try (Reader reader = client.newReader(ReaderSettings.builder(both.to().name())
+                .partition(partition)
+                .from(Position.offset(both.divergesAt(partition)))
+                .build())) {
+            for (ReceivedRecord record : reader) {
+                out.write(RecordText.json(record) + "\n");
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private static int[] diverged(Lineage both) {
+        return IntStream.range(0, both.to().partitions().size())
+                .filter(p -> both.divergesAt(p) < both.to().partitions().get(p).end())
+                .toArray();
+    }
+
+    private void discard(Lineage both) {
+        if (both.needsWholeCopy()) {
+            Output.line("topic " + both.to().name() + " cannot drop these records alone. " + SourceCheck.COPY_AGAIN);
+            return;
+        }
+        for (int p : diverged(both)) {
+            client.mirrors()
+                    .discard(
+                            both.to().status(),
+                            p,
+                            both.divergesAt(p),
+                            both.to().partitions().get(p).end());
+        }
+        Output.line("topic " + both.to().name() + " can follow the source");
+    }
+}

@@ -1,0 +1,31 @@
+package io.holdfast.cli.mirror;
+
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.holdfast.client.RestoredBatch;
+import io.holdfast.record.Compression;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.record.RecordBatchBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Stands for the record at an offset, whatever batch it is part of. */
+record Fingerprint(long offset, long appendMs, HashCode content) {
+    /** Null if the batches have no such record. */
+    static @Nullable Fingerprint in(List<RestoredBatch> batches, long offset) {
+        List<Fingerprint> found = new ArrayList<>();
+        for (RestoredBatch batch : batches) {
+            if (batch.firstOffset() <= offset && offset < batch.endOffset()) {
+                int wanted = (int) (offset - batch.firstOffset());
+                new RecordBatch(batch.bytes()).forEachStored(wanted, delta -> delta == wanted, (delta, record) -> {
+                    RecordBatchBuilder single = new RecordBatchBuilder(Compression.NONE);
+                    single.add(record);
+                    found.add(new Fingerprint(
+                            offset, batch.appendTimeMs(), Hashing.murmur3_128().hashBytes(single.build())));
+                });
+            }
+        }
+        return found.isEmpty() ? null : found.get(0);
+    }
+}

@@ -1,0 +1,95 @@
+package io.holdfast.cli.mirror;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
+import java.util.stream.IntStream;
+
+/** Decides whether an existing topic may follow a source: only if no offset could get two records. */
+record Lineage(MirroredTopic from, MirroredTopic to) {
+    boolean isFollowing() {
+        return to.status().source().equals(from.identity());
+    }
+
+    /** Whether the source was promoted after it had followed the target, or the same source as the target. */
+    boolean isSuccessor() {
+        String former = from.status().source();
+        return from.status().role() == MirrorStatus.Role.PROMOTED
+                && !former.isEmpty()
+                && !isFollowing()
+                && (former.equals(to.identity()) || former.equals(to.status().source()));
+    }
+
+    /** For a successor: the first offset of the target that it has not copied. */
+    long divergesAt(int partition) {
+        return Math.max(
+                to.partitions().get(partition).start(),
+                partition < from.partitions().size()
+                        ? from.partitions().get(partition).promotedAt()
+                        : 0);
+    }
+
+    /** Empty if it may follow. */
+    String obstacle(HoldfastClient target) {
+        if (from.identity().equals(to.identity())) {
+            return "name two clusters: the source is the target";
+        }
+        if (!to.status().isReadOnly()) {
+            return isSuccessor()
+                    ? "run holdfast mirror demote on the target: its topic still takes records"
+                    : "the target has a topic of its own with this name. Delete it, or leave it out with --except";
+        }
+        if (isFollowing()) {
+            return "";
+        }
+        if (!isSettled()) {
+            return "a partition does not answer, or has an open transaction";
+        }
+        if (isSuccessor()) {
+            if (needsWholeCopy()) {
+                return "the target has records that the source lacks, and cannot drop them alone. "
+                        + SourceCheck.COPY_AGAIN;
+            }
+            return IntStream.range(0, to.partitions().size()).anyMatch(p -> hasDiverged(target, p))
+                    ? "the target has records that the source lacks. Save and remove them with holdfast mirror demote --save"
+                    : "";
+        }
+        if (to.status().source().isEmpty()) {
+            return to.partitions().stream().allMatch(one -> one.highWatermark() == 0)
+                    ? ""
+                    : "the target has other records. " + SourceCheck.COPY_AGAIN;
+        }
+        return "the source was created again, or is another cluster: the mirror follows "
+                + to.status().source() + ", not " + from.identity() + ". " + SourceCheck.COPY_AGAIN;
+    }
+
+    /** Whether all partitions are known, and the records of the target are final. */
+    boolean isSettled() {
+        return from.partitions().stream().allMatch(one -> one.problem().isEmpty())
+                && to.partitions().stream()
+                        .allMatch(one -> one.problem().isEmpty() && one.end() == one.highWatermark());
+    }
+
+    /** In a compacted topic, the diverged records can have replaced earlier ones. In any topic, both sides can have used an offset. */
+    boolean needsWholeCopy() {
+        long room = to.keepTombstones() == null ? from.status().skip() : 0;
+        return to.partitions().size() > from.partitions().size()
+                || IntStream.range(0, to.partitions().size())
+                        .anyMatch(p -> to.partitions().get(p).end()
+                                > from.partitions().get(p).promotedAt() + room);
+    }
+
+    private boolean hasDiverged(HoldfastClient target, int partition) {
+        for (long offset = divergesAt(partition);
+                offset < to.partitions().get(partition).recordsEnd(); ) {
+            MirrorSource.Chunk chunk = HoldfastSource.read(target, to.status().partition(partition), offset, 1);
+            BatchQueue rest = new BatchQueue(offset);
+            rest.add(chunk.batches(), chunk.next());
+            if (rest.bytes() > 0 || rest.read() == offset) {
+                return true;
+            }
+            offset = rest.read();
+        }
+        return false;
+    }
+}

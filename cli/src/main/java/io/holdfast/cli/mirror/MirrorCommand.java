@@ -1,0 +1,165 @@
+package io.holdfast.cli.mirror;
+
+import io.holdfast.cli.CommandGroup;
+import io.holdfast.cli.ConnectOptions;
+import io.holdfast.cli.Output;
+import io.holdfast.cli.OutputForm;
+import io.holdfast.cli.TimeSpans;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Mirrors of topics. */
+@Command(
+        name = "mirror",
+        addMethodSubcommands = false,
+        description =
+                "Copies topics from Kafka or another Holdfast cluster, with their offsets. --address names the target.")
+public final class MirrorCommand extends CommandGroup {
+    private static final String PLAN = "Only print what would change.";
+
+    @Command(
+            name = "run",
+            description =
+                    "Copies records, settings and the positions of groups until it is stopped. It keeps no state, and several can run at once.")
+    int copy(
+            @Mixin ConnectOptions connect,
+            @Mixin SourceOptions from,
+            @Mixin TopicChoice choice,
+            @Option(names = "--replicas", paramLabel = "N", description = "Of new topics. Default: that of the target.")
+                    int replicas,
+            @Option(names = "--plan", description = PLAN) boolean plan)
+            throws IOException, InterruptedException {
+        try (MirrorSource source = from.open();
+                HoldfastClient client = connect.connect()) {
+            if (plan) {
+                return new MirrorPlan(client, source, choice).print(false) ? 0 : 1;
+            }
+            Notes notes = new Notes();
+            FirstCopy progress = new FirstCopy(notes);
+            try (MirrorRun run = new MirrorRun(client, source, choice, replicas, notes)) {
+                while (true) {
+                    run.round();
+                    progress.show(run);
+                    run.pause();
+                }
+            }
+        }
+    }
+
+    @Command(
+            description = {
+                "Lists the mirrors of a cluster. LAG counts offsets. BEHIND is the time since the last moment whose records are all copied. STOPPED counts partitions. MISSED records were deleted at the source before they were copied.",
+                "",
+                "Exit code 1 if a mirror has a problem."
+            })
+    int status(
+            @Mixin ConnectOptions connect,
+            @Option(
+                            names = {"-o", "--output"},
+                            defaultValue = "table",
+                            description = "table, or json: one object per line. Default: ${DEFAULT-VALUE}.")
+                    OutputForm form) {
+        try (HoldfastClient client = connect.connect()) {
+            List<MirrorStatus> mirrors = client.mirrors().known();
+            if (form == OutputForm.json) {
+                mirrors.forEach(one -> Output.line(StatusText.json(one)));
+            } else {
+                StatusText.printTable(mirrors);
+            }
+            return mirrors.stream().allMatch(one -> StatusText.problem(one).isEmpty()) ? 0 : 1;
+        }
+    }
+
+    @Command(
+            description =
+                    "Lets mirrors take records. It demotes a source that is Holdfast, and waits for the producers of Kafka to stop. It then copies the rest, so nothing is lost. If it is interrupted, run it again.")
+    int promote(
+            @Mixin ConnectOptions connect,
+            @Mixin SourceOptions from,
+            @Mixin TopicChoice choice,
+            @Option(names = "--force", description = "Without the source. What is not copied is lost.") boolean force,
+            @Option(
+                            names = "--skip",
+                            paramLabel = "N",
+                            defaultValue = "" + ForcedPromotion.SKIP_MIN,
+                            description =
+                                    "With --force: more offsets than the source can have used since the last report. Default and minimum: ${DEFAULT-VALUE}.")
+                    long skip,
+            @Option(
+                            names = "--quiet-time",
+                            paramLabel = "TIME",
+                            defaultValue = "5s",
+                            converter = TimeSpans.class,
+                            description = "How long the source must get no records. Default: ${DEFAULT-VALUE}.")
+                    Duration quiet,
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "TIME",
+                            defaultValue = "2m",
+                            converter = TimeSpans.class,
+                            description = "Of each wait. Default: ${DEFAULT-VALUE}.")
+                    Duration timeout,
+            @Option(
+                            names = "--with-members",
+                            description =
+                                    "Do not wait until the consumer groups of the source are empty. They can then get records twice.")
+                    boolean withMembers,
+            @Option(names = "--plan", description = PLAN) boolean plan)
+            throws IOException, InterruptedException {
+        if (force == from.isGiven()) {
+            throw new IllegalArgumentException(
+                    "give either the source, with --from, --from-context or --from-kafka, or --force if it is lost");
+        }
+        try (HoldfastClient client = connect.connect();
+                MirrorSource source = force ? null : from.open()) {
+            if (source == null) {
+                new ForcedPromotion(client, skip, plan).run(choice);
+            } else if (plan) {
+                return new MirrorPlan(client, source, choice).print(true) ? 0 : 1;
+            } else {
+                try (PlannedPromotion promotion = new PlannedPromotion(
+                        client, source, choice, new PlannedPromotion.Waits(quiet, timeout, !withMembers))) {
+                    promotion.run();
+                }
+            }
+        }
+        return 0;
+    }
+
+    @Command(description = "Makes topics read-only, so that they can follow the cluster that has taken their place.")
+    int demote(
+            @Mixin ConnectOptions connect,
+            @Mixin SourceOptions from,
+            @Mixin TopicChoice choice,
+            @Option(
+                            names = "--save",
+                            paramLabel = "FILE",
+                            description =
+                                    "After a forced promotion of the cluster in --from: write the records that it lacks to this new file, as lines of JSON, and remove them here.")
+                    @Nullable
+                    Path file,
+            @Option(names = "--plan", description = PLAN) boolean plan)
+            throws IOException {
+        if (from.isGiven() != (file != null)) {
+            throw new IllegalArgumentException("give --save and the new source together, or neither");
+        }
+        try (HoldfastClient client = connect.connect()) {
+            if (file == null) {
+                new Demotion(client, choice, plan).demote();
+            } else {
+                try (MirrorSource source = from.open()) {
+                    new Demotion(client, choice, plan).demoteFor(source, file);
+                }
+            }
+        }
+        return 0;
+    }
+}

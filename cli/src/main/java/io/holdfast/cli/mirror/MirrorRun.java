@@ -1,0 +1,213 @@
+package io.holdfast.cli.mirror;
+
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
+import io.holdfast.cli.RemoteStorage;
+import io.holdfast.cli.backup.Parallel;
+import io.holdfast.client.ErrorReason;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
+import io.holdfast.record.WallClock;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings the chosen topics in line with their source, in rounds. Records flow meanwhile. Each round begins with what the two clusters have,
+ * so the process can end anywhere. For one thread.
+ */
+final class MirrorRun implements AutoCloseable {
+    private static final long PAUSE_MS_MIN = 500;
+    private static final long PAUSE_MS_MAX = 10_000;
+
+    /** So that rounds over many partitions take a small part of the time. */
+    private static final int PAUSE_PER_ROUND = 4;
+
+    private static final long REPORT_MS = 5_000;
+
+    private final HoldfastClient client;
+    private final MirrorSource source;
+    private final TopicChoice choice;
+    private final int replicas;
+    private final Notes notes;
+    private final RecordReader reader;
+    private final Map<String, TopicCopy> topics = new TreeMap<>();
+    private long roundMs;
+    private long reportedMs;
+    private boolean isPromoting;
+
+    /** @param replicas of new topics; 0 for the default */
+    MirrorRun(HoldfastClient client, MirrorSource source, TopicChoice choice, int replicas, Notes notes) {
+        this.client = client;
+        this.source = source;
+        this.choice = choice;
+        this.replicas = replicas;
+        this.notes = notes;
+        reader = new RecordReader(source);
+    }
+
+    /** Lets rounds write to topics whose promotion has begun. */
+    void setPromoting() {
+        isPromoting = true;
+    }
+
+    /** Without those that are promoted. */
+    Map<String, TopicCopy> topics() {
+        return topics;
+    }
+
+    /** Returns why the whole round has failed; empty if it has not. */
+    String round() {
+        roundMs = WallClock.millis();
+        String failure;
+        try {
+            failure = copy(DescribedTopics.of(client, choice));
+            report();
+        } catch (HoldfastException | IOException e) {
+            failure = "cannot use the target: " + e.getMessage();
+            stopAll(failure);
+        }
+        reader.confirm();
+        notes.problem("the mirror", failure);
+        if (failure.isEmpty()) {
+            topics.forEach((name, topic) -> notes.problem("topic " + name, topic.problem()));
+        }
+        return failure;
+    }
+
+    void pause() throws InterruptedException {
+        long pauseMs = topics.values().stream().anyMatch(TopicCopy::isChanging) || isPromoting
+                ? 0
+                : PAUSE_PER_ROUND * (WallClock.millis() - roundMs);
+        Thread.sleep(Longs.constrainToRange(pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX));
+    }
+
+    private String copy(DescribedTopics targets) throws IOException {
+        DescribedTopics sources;
+        String clusterId;
+        try {
+            clusterId = source.clusterId();
+            sources = source.describe(choice, notes);
+        } catch (HoldfastException | IOException e) {
+            String failure = "cannot read the source: " + e.getMessage();
+            topics.forEach((name, topic) -> topic.setTarget(targets.found().get(name)));
+            stopAll(failure);
+            return failure;
+        }
+        choice.unmatched(sources.names()).forEach(pattern -> notes.once("the source has no topic " + pattern + " yet"));
+        choose(sources, targets, clusterId);
+        Parallel.run(topics.entrySet().stream()
+                .<Parallel.Task>map(one -> () -> step(one.getKey(), one.getValue(), sources, targets))
+                .toList());
+        copyGroups(topics.values().stream()
+                .filter(topic -> topic.lineage() != null)
+                .toList());
+        return "";
+    }
+
+    private void choose(DescribedTopics sources, DescribedTopics targets, String clusterId) {
+        Set<String> names = sources.names();
+        targets.found().forEach((name, to) -> {
+            MirrorStatus status = to.status();
+            if (!status.source().startsWith(clusterId + "/")) {
+                return;
+            }
+            if (status.role() == MirrorStatus.Role.FOLLOWING || (isPromoting && status.isReadOnly())) {
+                names.add(name);
+            } else if (names.remove(name) && !status.isReadOnly()) {
+                notes.once("topic " + name + " is promoted, so it is not copied");
+            }
+        });
+        Map<String, TopicCopy> others = Maps.filterKeys(topics, name -> !names.contains(name));
+        others.values().forEach(topic -> topic.stop(""));
+        others.clear();
+        names.forEach(name -> topics.computeIfAbsent(name, absent -> new TopicCopy(client, reader)));
+    }
+
+    private void step(String name, TopicCopy topic, DescribedTopics sources, DescribedTopics targets) {
+        MirroredTopic from = sources.found().get(name);
+        MirroredTopic to = targets.found().get(name);
+        topic.setTarget(to);
+        try {
+            if (targets.failures().containsKey(name)) {
+                topic.stop("at the target: " + targets.failures().get(name));
+            } else if (from == null) {
+                topic.stop("at the source: "
+                        + sources.failures()
+                                .getOrDefault(
+                                        name,
+                                        "the topic is deleted. Delete the mirror too, or promote it with --force"));
+            } else if (to == null) {
+                client.mirrors().follow(from, 0, replicas);
+                notes.say("created the mirror " + name);
+                RemoteStorage.note(from.status().topic()).ifPresent(notes::once);
+            } else {
+                topic.step(new Lineage(from, to), roundMs);
+            }
+        } catch (HoldfastException e) {
+            if (to == null
+                    ? client.mirrors().known().stream()
+                            .anyMatch(one -> one.topic().name().equals(name))
+                    : e.reason() == ErrorReason.VERSION_MISMATCH) {
+                return; // another process has created or promoted it
+            }
+            if (e.isRetryable()) {
+                client.mirrors().list();
+            } // if the whole cluster is gone, each further topic would wait as long
+            topic.stop("at the target: " + e.getMessage());
+        }
+    }
+
+    private void copyGroups(List<TopicCopy> following) {
+        try {
+            HoldfastClient other = source.client();
+            if (other != null) {
+                new DeclarationCopy(client, following).run(other.exchanges());
+            }
+            source.offsets(notes).forEach(new OffsetCopy(client.mirrors(), following, notes)::run);
+        } catch (HoldfastException | IOException e) {
+            following.forEach(topic -> topic.addProblem("groups are not copied: " + e.getMessage()));
+        }
+    }
+
+    private void stopAll(String why) {
+        topics.values().forEach(topic -> topic.stop(why));
+    }
+
+    MirrorStatus.@Nullable Progress progress(TopicCopy topic) {
+        return topic.progress(roundMs);
+    }
+
+    private void report() {
+        if (Math.abs(roundMs - reportedMs) < REPORT_MS) {
+            return;
+        }
+        Map<Long, MirrorStatus.Progress> reports = new HashMap<>();
+        topics.forEach((name, topic) -> {
+            MirrorStatus.Progress progress = progress(topic);
+            MirroredTopic to = topic.target();
+            if (progress != null && to != null) {
+                reports.put(to.status().topic().id(), progress);
+                if (progress.missedRecords() > 0) {
+                    notes.problem(
+                            "the source of " + name,
+                            "it has deleted " + progress.missedRecords() + " records before they were copied");
+                }
+            }
+        });
+        client.mirrors().report(reports);
+        reportedMs = reports.isEmpty() ? reportedMs : roundMs;
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+        notes.clearProgress();
+    }
+}

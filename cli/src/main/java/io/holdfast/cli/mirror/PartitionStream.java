@@ -1,0 +1,156 @@
+package io.holdfast.cli.mirror;
+
+import io.holdfast.cli.mirror.MirrorSource.Chunk;
+import io.holdfast.client.ErrorReason;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorAdmin;
+import io.holdfast.client.MirroredTopic;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Appends what arrives for a partition, with one call at a time, until something fails. Any thread. */
+final class PartitionStream {
+    private static final int QUEUE_BYTES_MAX = 4 << 20;
+    private static final int CALL_BYTES = 2000 << 10;
+
+    private final MirrorAdmin cluster;
+    private final Executor senders;
+    private final int partition;
+    private final SourceCheck check;
+    private final BatchQueue queue;
+    private MirroredTopic target;
+
+    /** Lower once the cluster has refused a call for its size. */
+    private long callBytes = CALL_BYTES;
+
+    /** 0 if the target has nothing to delete. */
+    private long trimTo;
+
+    private boolean isSending;
+    private boolean hasStored;
+    private @Nullable String failure;
+
+    PartitionStream(
+            MirrorAdmin cluster, Executor senders, MirroredTopic target, int partition, long end, SourceCheck check) {
+        this.cluster = cluster;
+        this.senders = senders;
+        this.target = target;
+        this.partition = partition;
+        this.check = check;
+        queue = new BatchQueue(end);
+    }
+
+    /** Passes on what a round has found. */
+    synchronized void update(MirroredTopic described, long sourceStart, long completeMs) {
+        target = described;
+        check.completeAt(completeMs);
+        if (check.isVerified()
+                && sourceStart > described.partitions().get(partition).start()) {
+            trimTo = Math.min(sourceStart, queue.stored());
+            sendSoon();
+        }
+    }
+
+    /** -1 if it takes no records now. */
+    synchronized long wantedOffset() {
+        return failure != null || queue.bytes() > QUEUE_BYTES_MAX ? -1 : check.readFrom(queue.read());
+    }
+
+    synchronized long bytes() {
+        return queue.bytes();
+    }
+
+    synchronized long end() {
+        return queue.stored();
+    }
+
+    /** Whether the source has the last record of the target, and nothing holds up the next one. */
+    synchronized boolean works(long sourceEnd) {
+        return failure == null && check.isVerified() && (hasStored || queue.stored() >= sourceEnd);
+    }
+
+    /** Null while it runs. Empty if a new stream can follow at once. */
+    synchronized @Nullable String failure() {
+        return failure;
+    }
+
+    synchronized void stop(String why) {
+        if (failure == null) {
+            failure = why;
+            queue.clear();
+        }
+    }
+
+    synchronized void accept(Chunk chunk) {
+        if (failure != null || chunk.from() != check.readFrom(queue.read())) {
+            return;
+        }
+        try {
+            String refusal = chunk.next() < 0 ? chunk.problem() : check.refusal(chunk, queue.read());
+            if (refusal == null) {
+                queue.add(chunk.batches(), chunk.next());
+                sendSoon();
+            } else if (queue.bytes() == 0) { // otherwise it comes again, after the earlier records
+                stop(refusal);
+            }
+        } catch (RuntimeException damaged) {
+            stop(String.valueOf(damaged.getMessage()));
+        }
+    }
+
+    private void sendSoon() {
+        if (!isSending && failure == null && (queue.read() > queue.stored() || trimTo > 0)) {
+            isSending = true;
+            senders.execute(this::send);
+        }
+    }
+
+    private void send() {
+        MirrorAdmin.Part part;
+        MirroredTopic to;
+        synchronized (this) {
+            if (failure != null) {
+                return;
+            }
+            part = queue.next(callBytes, trimTo);
+            trimTo = 0;
+            to = target;
+        }
+        try {
+            sent(part, cluster.copyBatches(to, partition, part));
+        } catch (RuntimeException e) {
+            failed(part, e);
+        }
+    }
+
+    private synchronized void sent(MirrorAdmin.Part part, long end) {
+        if (end < part.next() && end <= part.from()) { // its promotion has begun
+            stop("");
+        }
+        hasStored |= end > part.from();
+        queue.setStored(end);
+        isSending = false;
+        sendSoon();
+    }
+
+    private synchronized void failed(MirrorAdmin.Part part, RuntimeException e) {
+        ErrorReason reason = e instanceof HoldfastException refusal ? refusal.reason() : ErrorReason.INTERNAL;
+        long bytes = part.batches().stream()
+                .mapToLong(batch -> batch.bytes().remaining())
+                .sum();
+        if (reason == ErrorReason.RECORD_TOO_LARGE && part.batches().size() > 1) {
+            callBytes = Math.min(callBytes / 2, bytes);
+            isSending = false;
+            sendSoon();
+        } else if (reason == ErrorReason.RECORD_TOO_LARGE && bytes > 0) {
+            stop("raise limits.batch-size of the target: the batch at offset "
+                    + part.batches().get(0).firstOffset() + " is too large, with " + bytes + " bytes");
+        } else {
+            stop(
+                    reason == ErrorReason.VERSION_MISMATCH
+                            ? ""
+                            : "the target has not stored " + bytes + " bytes at offset " + part.from() + ": "
+                                    + e.getMessage());
+        }
+    }
+}

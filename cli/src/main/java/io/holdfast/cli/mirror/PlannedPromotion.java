@@ -1,0 +1,232 @@
+package io.holdfast.cli.mirror;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.holdfast.cli.Output;
+import io.holdfast.cli.TimeSpans;
+import io.holdfast.cli.backup.WaitingRecords;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.ScheduledRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** Promotes mirrors without a loss. It copies by itself, and a second attempt continues an interrupted one. For one thread. */
+final class PlannedPromotion implements AutoCloseable {
+    private static final int CANCELS_PER_CALL = 500;
+
+    private final HoldfastClient client;
+    private final MirrorSource source;
+    private final TopicChoice choice;
+    private final Waits waits;
+    private final Notes notes = new Notes();
+    private final MirrorRun run;
+    private final Set<String> demoted = new TreeSet<>();
+    private final Stopwatch quiet = Stopwatch.createStarted();
+    private long sumOfEnds = -1;
+
+    /**
+     * @param quiet how long the ends of the source must stand still
+     * @param timeout of each wait
+     * @param forMembers whether the consumer groups of the source must be empty
+     */
+    record Waits(Duration quiet, Duration timeout, boolean forMembers) {}
+
+    /** Empty if nothing is in the way. */
+    private interface Obstacle {
+        String find() throws IOException;
+    }
+
+    PlannedPromotion(HoldfastClient client, MirrorSource source, TopicChoice choice, Waits waits) {
+        this.client = client;
+        this.source = source;
+        this.choice = choice;
+        this.waits = waits;
+        run = new MirrorRun(client, source, choice, 0, notes);
+        run.setPromoting();
+    }
+
+    void run() throws IOException, InterruptedException {
+        choice.in(client);
+        choice.checkMatched(source.describe(choice, notes).names(), "the source");
+        await(this::beforeDemotion);
+        await(this::beforeFence);
+        followers().forEach(both -> client.mirrors().beginPromotion(both.to().status(), 0));
+        await(this::afterFence);
+        notes.clearProgress();
+        promoting().forEach(this::finish);
+        HoldfastClient other = source.client();
+        if (other != null) {
+            for (MirrorStatus topic : choice.in(client)) {
+                moveScheduled(other, topic);
+            }
+        }
+    }
+
+    private void await(Obstacle next) throws IOException, InterruptedException {
+        Stopwatch time = Stopwatch.createStarted();
+        while (true) {
+            String failure = run.round();
+            String obstacle = failure.isEmpty()
+                    ? first(topic -> topic.isChanging() ? "its definition is being copied" : topic.problem())
+                    : failure;
+            obstacle = obstacle.isEmpty() ? next.find() : obstacle;
+            if (obstacle.isEmpty()) {
+                return;
+            }
+            if (time.elapsed().compareTo(waits.timeout) > 0) {
+                throw new IOException("not promoted: " + obstacle + ". Remove the cause, and run the command again"
+                        + (demoted.isEmpty()
+                                ? ""
+                                : ". The source is read-only until then, or until you promote it with --force"));
+            }
+            notes.progress("waiting: " + obstacle);
+            run.pause();
+        }
+    }
+
+    private String first(Function<TopicCopy, String> obstacle) {
+        return run.topics().entrySet().stream()
+                .filter(one -> !obstacle.apply(one.getValue()).isEmpty())
+                .map(one -> "topic " + one.getKey() + ": " + obstacle.apply(one.getValue()))
+                .findFirst()
+                .orElse("");
+    }
+
+    private List<Lineage> followers() {
+        return run.topics().values().stream()
+                .map(TopicCopy::lineage)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** A topic that the source has created since stays a mirror. */
+    private List<Lineage> promoting() {
+        return followers().stream()
+                .filter(both -> both.to().status().role() == MirrorStatus.Role.PROMOTING)
+                .toList();
+    }
+
+    private String beforeDemotion() throws IOException {
+        for (Lineage both : followers()) {
+            if (both.to().status().skip() > 0) {
+                throw new IOException(
+                        "add --force: a forced promotion of topic " + both.to().name() + " has begun");
+            }
+            if (both.from().status().progress() != null) {
+                throw new IOException(
+                        "promote the source first: its topic " + both.from().name() + " is a mirror itself");
+            }
+        }
+        String behind = first(topic -> topic.isClose() ? "" : "it has not caught up");
+        return behind.isEmpty() ? members() : behind;
+    }
+
+    private String members() throws IOException {
+        Set<String> active = waits.forMembers
+                ? Sets.intersection(
+                        MirrorPlan.groupsOf(Lists.transform(followers(), Lineage::from), source.offsets(notes)),
+                        source.activeGroups())
+                : Set.of();
+        return active.isEmpty() ? "" : "these consumer groups have members at the source: " + String.join(", ", active);
+    }
+
+    private String beforeFence() throws IOException {
+        HoldfastClient other = source.client();
+        for (Lineage both : followers()) {
+            if (other != null && demoted.add(both.from().name())) {
+                other.mirrors().demote(both.from().status());
+                notes.say("demoted topic " + both.from().name() + " at the source");
+                sumOfEnds = -1;
+            }
+        }
+        long sum = followers().stream()
+                .flatMap(both -> both.from().partitions().stream())
+                .mapToLong(MirroredTopic.Partition::highWatermark)
+                .sum();
+        if (sum != sumOfEnds) {
+            sumOfEnds = sum;
+            quiet.reset().start();
+            return other == null ? "the producers at the source must stop" : "the source takes its last records";
+        }
+        String behind =
+                first(topic -> topic.isComplete() ? "" : "it lacks records, or the source has an open transaction");
+        if (!behind.isEmpty()) {
+            return behind;
+        }
+        return quiet.elapsed().compareTo(waits.quiet) < 0
+                ? "the source must get no records for " + TimeSpans.text(waits.quiet)
+                : members();
+    }
+
+    /** This round has copied the last positions. Nothing fences Kafka, so it may have got records since. */
+    private String afterFence() throws IOException {
+        for (Lineage both : promoting()) {
+            if (!both.isSettled()) {
+                return "a partition of topic " + both.to().name() + " does not answer";
+            }
+            if (!ends(both.from()).equals(ends(both.to()))) {
+                promoting().forEach(one -> client.mirrors().demote(one.to().status()));
+                throw new IOException("stop the producers, and run the command again: topic "
+                        + both.to().name() + " has got records at the source, so the topics stay mirrors");
+            }
+        }
+        return "";
+    }
+
+    private static List<Long> ends(MirroredTopic topic) {
+        return topic.partitions().stream()
+                .map(MirroredTopic.Partition::highWatermark)
+                .toList();
+    }
+
+    private void finish(Lineage both) {
+        for (int p = 0; p < both.to().partitions().size(); p++) {
+            List<Long> unrelayed = both.from().partitions().get(p).unrelayed();
+            if (!unrelayed.isEmpty()) {
+                client.backups().cuts().restoreUnrelayed(both.to().status().partition(p), unrelayed);
+            }
+        }
+        client.mirrors().finishPromotion(both.to().status());
+        Output.line("promoted topic " + both.to().name() + ", with all records");
+    }
+
+    /** The source forgets them, or it would append them too after its own promotion. */
+    private void moveScheduled(HoldfastClient other, MirrorStatus topic) throws IOException {
+        if (topic.isReadOnly() || topic.skip() > 0 || !topic.source().startsWith(source.clusterId() + "/")) {
+            return;
+        }
+        String name = topic.topic().name();
+        Lineage both =
+                new Lineage(other.mirrors().describe(name), client.mirrors().describe(name));
+        List<ScheduledRecord> scheduled =
+                both.isFollowing() && both.from().status().isReadOnly()
+                        ? WaitingRecords.of(other, both.from().status().topic())
+                        : List.of();
+        new WaitingRecords(client, name, scheduled)
+                .restore(both.to().partitions().stream()
+                        .map(one -> Math.max(one.start(), one.promotedAt()))
+                        .toList());
+        for (List<ScheduledRecord> some : Lists.partition(scheduled, CANCELS_PER_CALL)) {
+            other.schedules().cancel(name, Lists.transform(some, ScheduledRecord::id));
+        }
+        if (!scheduled.isEmpty()) {
+            if (!WaitingRecords.of(other, both.from().status().topic()).isEmpty()) {
+                throw new IOException("run the command again: the source still has scheduled records of topic " + name);
+            }
+            Output.line("moved " + scheduled.size() + " scheduled records of topic " + name);
+        }
+    }
+
+    @Override
+    public void close() {
+        run.close();
+    }
+}

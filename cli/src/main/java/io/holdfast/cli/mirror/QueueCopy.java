@@ -1,0 +1,105 @@
+package io.holdfast.cli.mirror;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.holdfast.client.BackupCut;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.Position;
+import io.holdfast.client.QueueGroup;
+import io.holdfast.client.QueueGroupConfig;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a mirror the queue groups of its source, with their positions. */
+record QueueCopy(HoldfastClient client, MirroredTopic from, MirroredTopic to) {
+    boolean hasOtherNames() {
+        return !byName(from).keySet().equals(Set.copyOf(to.status().queueGroups()));
+    }
+
+    /** Call it before the mirror forgets their names, or they would begin to deliver. */
+    void deleteStale() {
+        Sets.difference(byName(to).keySet(), byName(from).keySet()).stream()
+                .filter(to.status().queueGroups()::contains)
+                .forEach(name -> client.queueGroups().delete(to.name(), name));
+    }
+
+    /** Returns why a group was not copied; empty if all were. */
+    String run() {
+        Map<String, BackupCut.Queue> present = byName(to);
+        String problem = "";
+        for (BackupCut.Queue queue : from.queueGroups()) {
+            try {
+                BackupCut.Queue known = present.get(queue.group().name());
+                configure(queue.group(), known);
+                position(queue, known);
+            } catch (HoldfastException e) {
+                if (e.isRetryable()) {
+                    throw e;
+                }
+                problem = "queue group " + queue.group().name() + " is not copied: " + e.getMessage();
+            }
+        }
+        return problem;
+    }
+
+    private void configure(QueueGroup group, BackupCut.@Nullable Queue known) {
+        QueueGroupConfig config = withoutStart(group);
+        if (known == null) {
+            client.queueGroups()
+                    .create(
+                            to.name(),
+                            group.name(),
+                            config.toBuilder().start(Position.earliest()).build());
+        } else if (!Objects.equals(config.filter(), known.group().config().filter())
+                || !config.subjects().equals(known.group().config().subjects())) {
+            client.queueGroups().delete(to.name(), group.name()); // the source has created it again
+            configure(group, null);
+        } else if (!config.equals(withoutStart(known.group()))) {
+            client.queueGroups().update(to.name(), group.name(), config);
+        }
+        String key = to.name() + "/" + group.name();
+        byte[] entry = from.projects().get(key);
+        if (entry != null && !Arrays.equals(entry, to.projects().get(key))) {
+            client.backups().projects().restore(to.name(), group.name(), entry);
+        }
+    }
+
+    private static QueueGroupConfig withoutStart(QueueGroup group) {
+        return group.config().toBuilder().start(null).build();
+    }
+
+    /** A promotion writes all positions, because another mirror may have changed some since they were read. */
+    private void position(BackupCut.Queue queue, BackupCut.@Nullable Queue known) {
+        boolean isPromoting = to.status().role() == MirrorStatus.Role.PROMOTING;
+        for (int p = 0; p < to.partitions().size(); p++) {
+            BackupCut.QueuePosition position = queue.positions().get(p);
+            if (PartitionCopy.obstacle(from.partitions().get(p), to.partitions().get(p))
+                            .isEmpty()
+                    && (isPromoting
+                            || (known != null
+                                    && !isSame(position, known.positions().get(p))))) {
+                client.mirrors().copyPosition(to.status(), p, queue.group().name(), position);
+            }
+        }
+    }
+
+    private static boolean isSame(BackupCut.QueuePosition source, BackupCut.QueuePosition target) {
+        return source.floor() == target.floor()
+                && (source.deadLetterState().length == 0
+                        || Arrays.equals(source.deadLetterState(), target.deadLetterState()))
+                && Arrays.deepEquals(
+                        source.settled().toArray(), target.settled().toArray())
+                && Arrays.deepEquals(
+                        source.deadLetters().toArray(), target.deadLetters().toArray());
+    }
+
+    private static Map<String, BackupCut.Queue> byName(MirroredTopic topic) {
+        return Maps.uniqueIndex(topic.queueGroups(), queue -> queue.group().name());
+    }
+}

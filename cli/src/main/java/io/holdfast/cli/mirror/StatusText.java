@@ -1,0 +1,77 @@
+package io.holdfast.cli.mirror;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.Table;
+import io.holdfast.cli.TimeSpans;
+import io.holdfast.client.MirrorStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/** The state of mirrors in words. */
+public final class StatusText {
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+
+    private StatusText() {}
+
+    /** What an operator must look at; empty if nothing. */
+    public static String problem(MirrorStatus status) {
+        MirrorStatus.Progress progress = status.progress();
+        if (status.role() == MirrorStatus.Role.PROMOTING) {
+            return "its promotion has not finished";
+        }
+        if (progress == null) {
+            return "";
+        }
+        return progress.silence().compareTo(SILENCE_MAX) > 0
+                ? "no mirror has reported for " + seconds(progress.silence())
+                : progress.problem();
+    }
+
+    static String seconds(Duration time) {
+        return TimeSpans.text(time.withNanos(0));
+    }
+
+    private static String role(MirrorStatus status) {
+        return status.role() == MirrorStatus.Role.FOLLOWING && status.source().isEmpty()
+                ? "demoted"
+                : status.role().name().toLowerCase(Locale.ROOT);
+    }
+
+    static void printTable(List<MirrorStatus> mirrors) {
+        Table table = new Table("TOPIC", "ROLE", "LAG", "BEHIND", "STOPPED", "MISSED", "PROBLEM");
+        for (MirrorStatus one : mirrors) {
+            MirrorStatus.Progress progress = one.progress();
+            if (progress == null) {
+                table.row(one.topic().name(), role(one), "-", "-", "-", "-", problem(one));
+            } else {
+                table.row(
+                        one.topic().name(),
+                        role(one),
+                        progress.lagRecords(),
+                        seconds(progress.lag()),
+                        progress.stoppedPartitions(),
+                        progress.missedRecords(),
+                        problem(one));
+            }
+        }
+        table.print();
+    }
+
+    static ObjectNode json(MirrorStatus one) {
+        ObjectNode object = JsonNodeFactory.instance
+                .objectNode()
+                .put("topic", one.topic().name())
+                .put("role", role(one))
+                .put("source", one.source())
+                .put("problem", problem(one));
+        MirrorStatus.Progress progress = one.progress();
+        return progress == null
+                ? object
+                : object.put("lagRecords", progress.lagRecords())
+                        .put("lagSeconds", progress.lag().toSeconds())
+                        .put("stoppedPartitions", progress.stoppedPartitions())
+                        .put("missedRecords", progress.missedRecords());
+    }
+}

@@ -1,0 +1,68 @@
+package io.holdfast.cli.mirror;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import java.util.Collection;
+import java.util.List;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The topics that a command concerns. */
+final class TopicChoice {
+    /** The stores of the brokers themselves. */
+    private static final List<String> INTERNAL = List.of("__*", "holdfast-mqtt");
+
+    @Parameters(
+            paramLabel = "TOPIC",
+            arity = "1..*",
+            description = "A name, or a beginning with *. A topic comes with its dead-letter topics.")
+    List<String> patterns = List.of();
+
+    @Option(names = "--except", paramLabel = "TOPIC", description = "Leave out these topics. Can be repeated.")
+    List<String> exceptions = List.of();
+
+    boolean includes(String topic) {
+        return matches(patterns, topic) && !isExcluded(topic);
+    }
+
+    boolean includes(MirrorStatus status) {
+        String name = status.topic().name();
+        return includes(name)
+                || (status.topic().deadLetters()
+                        && !isExcluded(name)
+                        && patterns.stream().anyMatch(topic -> name.startsWith(topic + ".")));
+    }
+
+    private boolean isExcluded(String topic) {
+        return matches(exceptions, topic) || (matches(INTERNAL, topic) && !patterns.contains(topic));
+    }
+
+    /** The patterns that match none of these topics. */
+    List<String> unmatched(Collection<String> topics) {
+        return patterns.stream()
+                .filter(pattern -> topics.stream().noneMatch(topic -> matches(List.of(pattern), topic)))
+                .toList();
+    }
+
+    /** @throws IllegalArgumentException if a pattern matches none of these topics */
+    void checkMatched(Collection<String> topics, String cluster) {
+        if (!unmatched(topics).isEmpty()) {
+            throw new IllegalArgumentException("check the name: " + cluster + " has no topic "
+                    + unmatched(topics).get(0));
+        }
+    }
+
+    /** Like {@link #checkMatched}, it fails for a wrong name. */
+    List<MirrorStatus> in(HoldfastClient cluster) {
+        List<MirrorStatus> chosen =
+                cluster.mirrors().list().stream().filter(this::includes).toList();
+        checkMatched(chosen.stream().map(one -> one.topic().name()).toList(), "the cluster");
+        return chosen;
+    }
+
+    private static boolean matches(List<String> patterns, String topic) {
+        return patterns.stream()
+                .anyMatch(one ->
+                        one.endsWith("*") ? topic.startsWith(one.substring(0, one.length() - 1)) : topic.equals(one));
+    }
+}
