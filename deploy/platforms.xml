@@ -29,7 +29,7 @@
       <copy todir="${home}">
         <fileset dir="${basedir}/.." includes="holdfast"/>
         <fileset dir="${basedir}" includes="make-class-archive.sh,holdfast.yaml"/>
-        <fileset dir="${basedir}/systemd" includes="holdfast.service"/>
+        <fileset dir="${basedir}/systemd" includes="*.service"/>
       </copy>
       <!-- Apart from the copy above: one copy task takes holdfast.yaml to only one place. -->
       <copy todir="${home}">

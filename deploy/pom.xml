@@ -67,6 +67,10 @@
                   <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix></mapper>
                 </data>
                 <data>
+                  <type>file</type><src>${project.basedir}/systemd/holdfast-mirror.service</src>
+                  <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix></mapper>
+                </data>
+                <data>
                   <type>link</type><symlink>true</symlink>
                   <linkName>/usr/bin/holdfast</linkName><linkTarget>/opt/holdfast/holdfast</linkTarget>
                 </data>

@@ -185,3 +185,23 @@ groups:
         annotations:
           summary: "On {{ $labels.instance }} a client of {{ $labels.protocol }} makes no progress with its messages"
           description: "holdfast connection list --stalled 15m names it."
+      - alert: HoldfastMirrorBehind
+        expr: min without (instance) (holdfast_mirror_lag_seconds) > 120
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "The mirror {{ $labels.topic }} is {{ $value }} s behind its source"
+          description: "Check that holdfast mirror run is running. The first copy of a large topic raises this alert too."
+      - alert: HoldfastMirrorStopped
+        expr: min without (instance) (holdfast_mirror_problem) > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "A part of the mirror {{ $labels.topic }} is not copied"
+          description: "holdfast mirror status says why."
+      - alert: HoldfastMirrorMissedRecords
+        expr: min without (instance) (delta(holdfast_mirror_missed_records[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The source of {{ $labels.topic }} has deleted records before they were copied"
+          description: "Raise its retention. Leave out topics that delete records as soon as they are processed."

@@ -55,3 +55,18 @@ antiAffinity: required
 # Label with the zone of a machine. Pods are spread over the zones. Replicas of a partition are spread over them only if
 # node.rack is set.
 topologyKey: topology.kubernetes.io/zone
+
+mirror:
+  # Arguments of `holdfast mirror run`, whose target is this cluster. Empty: no mirror runs. For example:
+  #   [--from-kafka, "kafka:9092", --kafka-config, /mirror/kafka.properties, --certificates, /mirror, "orders*"]
+  arguments: []
+  # Secret whose files appear in /mirror.
+  filesSecret: ""
+  # Secret with environment variables, such as HOLDFAST_API_KEY and HOLDFAST_SOURCE_API_KEY.
+  environmentSecret: ""
+  resources:
+    requests:
+      cpu: 250m
+      memory: 512Mi
+    limits:
+      memory: 1Gi

@@ -1,6 +1,7 @@
 import { STALLED_SECONDS, clientName, protocolName } from './clients.js';
 import { engineAttention } from './engine.js';
 import { bytes, count, counted, duration, percent, seconds } from './format.js';
+import { isReadOnly, mirrorAttention } from './mirrors.js';
 
 const DISK_USED_MAX = 0.85;
 const NAMES_MAX = 3;
@@ -14,14 +15,16 @@ const NAMES_MAX = 3;
  * @param {object[]} what.backlogs of all groups
  * @param {object[]} what.consumerGroups
  * @param {object[]} what.queueGroups
+ * @param {object[]} what.topics
  * @param {object[]} what.stalled connections
  * @param {import('./history.js').History} what.history
  * @returns {{isBad: boolean, text: string, advice: string, link?: string}[]}
  */
-export function attention({ cluster, engine, backlogs, consumerGroups, queueGroups, stalled, history }) {
+export function attention({ cluster, engine, backlogs, consumerGroups, queueGroups, topics, stalled, history }) {
+  const mirrors = new Set(topics.filter(isReadOnly).map((topic) => topic.name));
   const found = [...nodes(cluster), ...disks(history), ...partitions(cluster), ...engineAttention(engine), ...parked(backlogs),
-    ...stalled.map(stall), ...stalledMembers(backlogs, consumerGroups),
-    ...deadLetters(backlogs), ...idle(backlogs, consumerGroups), ...paused(backlogs, queueGroups)];
+    ...mirrorAttention(topics), ...stalled.map(stall), ...stalledMembers(backlogs, consumerGroups),
+    ...deadLetters(backlogs), ...idle(backlogs.filter((one) => !mirrors.has(one.topic)), consumerGroups), ...paused(backlogs, queueGroups)];
   return found.sort((a, b) => Number(b.isBad) - Number(a.isBad));
 }
 

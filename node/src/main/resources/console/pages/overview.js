@@ -21,6 +21,7 @@ export default function open(page) {
   let events = [];
   let consumerGroups = [];
   let queueGroups = [];
+  let topics = [];
 
   page.every(5, async (signal) => {
     [cluster, engine] = await Promise.all([get('/v1/cluster', {}, signal), get('/v1/cluster/engine', {}, signal), history.load(signal)]);
@@ -33,13 +34,13 @@ export default function open(page) {
   });
   // These can be long in a large cluster.
   page.every(30, async (signal) => {
-    [{ events }, consumerGroups, queueGroups] = await Promise.all([get('/v1/cluster/events', {}, signal),
-      list('/v1/consumerGroups', 'groups', {}, signal), list('/v1/queueGroups', 'groups', {}, signal)]);
+    [{ events }, consumerGroups, queueGroups, topics] = await Promise.all([get('/v1/cluster/events', {}, signal),
+      list('/v1/consumerGroups', 'groups', {}, signal), list('/v1/queueGroups', 'groups', {}, signal), list('/v1/topics', 'topics', {}, signal)]);
   });
 
   page.show(() => (cluster ? html`
     <h1>Overview</h1>
-    ${summary(attention({ cluster, engine, backlogs, consumerGroups, queueGroups, stalled, history }))}
+    ${summary(attention({ cluster, engine, backlogs, consumerGroups, queueGroups, topics, stalled, history }))}
     <section class="figures" aria-label="Now">
       ${figure('Records written', perSecond(history.sum('append_records_per_second')))}
       ${figure('Bytes written', `${bytes(history.sum('append_bytes_per_second'))}/s`)}

@@ -5,6 +5,7 @@ import { ask } from '../lib/dialog.js';
 import { bytes, count, counted, duration, minus, perSecond, seconds, time } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
 import { LongList } from '../lib/long-list.js';
+import { isReadOnly, mirrorNote } from '../lib/mirrors.js';
 import { PartitionStates } from '../lib/partitions.js';
 import { produce } from '../lib/produce.js';
 import { badge, bar, empty, figure, table } from '../lib/table.js';
@@ -50,11 +51,12 @@ export default function open(page) {
     <p class="path"><a href="#/topics">Topics</a></p>
     <div class="title"><h1>${name}</h1>
       <a class="button" href="#/topics/${name}/records">Records</a>
-      ${may.publish ? html`<button @click=${() => produce(name, measure)}>Produce</button>` : nothing}
+      ${may.publish && !isReadOnly(topic) ? html`<button @click=${() => produce(name, measure)}>Produce</button>` : nothing}
       ${may.alter ? html`<button @click=${() => change(topic, reload)}>Change</button>` : nothing}
       ${may.remove ? html`<button class="danger" @click=${() => remove(topic, states.total(name))}>Delete</button>` : nothing}
     </div>
     ${deadLetterNote(topic)}
+    ${mirrorNote(topic)}
     ${figures(topic, states.total(name))}
     ${states.total(name)?.records === 0 && minus(states.of(name)[0].end, 0) === 0 ? empty('No records yet.', produceHint(name)) : nothing}
     <h2>Partitions</h2>

@@ -4,6 +4,7 @@ import { ask } from '../lib/dialog.js';
 import { bytes, count, perSecond } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
 import { LongList } from '../lib/long-list.js';
+import { isReadOnly } from '../lib/mirrors.js';
 import { PartitionStates } from '../lib/partitions.js';
 import { badge, empty } from '../lib/table.js';
 import { changedSettings, retention, settingsFields, settingsOptions } from '../lib/topic-settings.js';
@@ -39,7 +40,7 @@ export default function open(page) {
     return sum ? text(sum[name]) : '–';
   };
   const columns = [
-    { head: 'Topic', cell: (topic) => html`<a href="#/topics/${topic.name}"><strong>${topic.displayName || topic.name}</strong></a> ${topic.deadLetters ? badge('dead letters') : nothing}` },
+    { head: 'Topic', cell: (topic) => html`<a href="#/topics/${topic.name}"><strong>${topic.displayName || topic.name}</strong></a> ${topic.deadLetters ? badge('dead letters') : nothing} ${isReadOnly(topic) ? badge('mirror') : nothing}` },
     { head: 'Records', number: true, cell: (topic) => total(topic, 'records', count) },
     { head: 'Written', number: true, hint: 'Records written per second', cell: (topic) => total(topic, 'rate', perSecond) },
     { head: 'Size', number: true, hint: 'On the disk of one replica', cell: (topic) => total(topic, 'bytes', bytes) },

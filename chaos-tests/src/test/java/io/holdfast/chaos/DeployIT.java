@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
@@ -145,8 +146,13 @@ class DeployIT {
         }
         asked.remove("holdfast_refusals_"); // a pattern
         asked.remove("holdfast_certificate_expiry_seconds"); // only with certificates: see SecuredClusterIT
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(1, List.of());
+        try (EmbeddedCluster cluster = EmbeddedCluster.startWith(
+                        1, List.of(RunningCluster.AMQP, RunningCluster.MQTT, RunningCluster.STOMP));
                 HoldfastClient client = cluster.connect()) {
+            client.topics().create("mirror", 1, 1);
+            MirroredTopic source = client.mirrors().describe("mirror");
+            client.topics().delete("mirror");
+            client.mirrors().follow(source, 0, 1);
             client.topics().create("watched", 1, 1);
             client.queueGroups()
                     .create("watched", "group", QueueGroupConfig.builder().build());
