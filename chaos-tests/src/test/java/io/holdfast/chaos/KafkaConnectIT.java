@@ -17,7 +17,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -93,7 +92,7 @@ class KafkaConnectIT extends KafkaCluster {
     @ValueSource(strings = {"kafka->holdfast", "holdfast->kafka"})
     @Tag("slow")
     void shouldCopyRecordsAndOffsets(String direction) throws Exception {
-        String kafka = startKafka();
+        String kafka = KafkaPrograms.startBroker(shell, folder);
         String holdfast = cluster.kafkaAddress(1);
         String source = direction.startsWith("kafka") ? kafka : holdfast;
         String target = direction.startsWith("kafka") ? holdfast : kafka;
@@ -119,24 +118,6 @@ class KafkaConnectIT extends KafkaCluster {
             consumer.seek(partition, 0);
             assertThat(poll(consumer, RECORDS)).isEqualTo(values(RECORDS));
         }
-    }
-
-    /** @return the address of the broker */
-    private String startKafka() throws IOException, InterruptedException {
-        String broker = "127.0.0.1:" + FreePort.find();
-        Files.writeString(folder.resolve("server.properties"), """
-            process.roles = broker,controller
-            node.id = 1
-            controller.quorum.voters = 1@%2$s
-            controller.listener.names = CONTROLLER
-            listeners = PLAINTEXT://%1$s,CONTROLLER://%2$s
-            log.dirs = data
-            offsets.topic.replication.factor = 1
-            offsets.topic.num.partitions = 1
-            """.formatted(broker, "127.0.0.1:" + FreePort.find()));
-        shell.run("kafka-storage.sh format -c server.properties --cluster-id=" + Uuid.randomUuid());
-        shell.start("kafka-server-start.sh server.properties");
-        return broker;
     }
 
     /** Creates a topic with records, and a group of the same name that has read most of them. */

@@ -1,8 +1,10 @@
 package io.holdfast.chaos;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 
 /** The scripts of a Kafka distribution, made from the jars that the module compat/kafka/suite has collected. */
 final class KafkaPrograms {
@@ -33,5 +35,28 @@ final class KafkaPrograms {
             shell.install(script.getKey(), "-Xmx512m -cp '" + JARS + "/*' " + script.getValue());
         }
         return shell;
+    }
+
+    /** @return the address of the broker */
+    static String startBroker(DocumentedShell shell, Path folder) throws IOException, InterruptedException {
+        String broker = "127.0.0.1:" + FreePort.find();
+        Files.writeString(folder.resolve("server.properties"), """
+            process.roles = broker,controller
+            node.id = 1
+            controller.quorum.voters = 1@%2$s
+            controller.listener.names = CONTROLLER
+            listeners = PLAINTEXT://%1$s,CONTROLLER://%2$s
+            log.dirs = data
+            offsets.topic.replication.factor = 1
+            offsets.topic.num.partitions = 1
+                transaction.state.log.replication.factor = 1
+                transaction.state.log.min.isr = 1
+                transaction.state.log.num.partitions = 1
+                group.initial.rebalance.delay.ms = 0
+                log.cleaner.backoff.ms = 200
+            """.formatted(broker, "127.0.0.1:" + FreePort.find()));
+        shell.run("kafka-storage.sh format -c server.properties --cluster-id=" + Uuid.randomUuid());
+        shell.start("kafka-server-start.sh server.properties");
+        return broker;
     }
 }

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Has a version write {@link StoredState}, and keeps its files as the fixtures of its feature level. The property {@code holdfast.jars} names
@@ -61,6 +63,31 @@ class FixtureWriterTest {
                 node.kill();
                 if (level >= 2) {
                     zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "shared-large.zip"));
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void writeMirrors(String engine) throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(
+                folder.resolve("mirrors"), 1, List.of("partitions:", "  engine: " + engine));
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level >= 3) {
+                    new StoredMirrors(client).write("checkpoint");
+                    node.stop(PATIENCE);
+                    cluster.start(PATIENCE);
+                    new StoredMirrors(client).write("log");
+                    node.kill();
+                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, engine + "-mirrors.zip"));
                 }
             }
         } finally {

@@ -154,6 +154,15 @@ class FixturesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldOpenMirrorsFromACheckpointAndTheLog(String engine) throws Exception {
+        try (Node node = OneNode.start(unzip(3, engine + "-mirrors"), host, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            List.of("checkpoint", "log").forEach(new StoredMirrors(client)::assertKept);
+        }
+    }
+
     @Test
     void shouldSendTheLettersOfDeletedQueuesFromACheckpointAndTheLog() throws Exception {
         try (Node node = OneNode.start(unzip(3, "ratis-letters"), host, "partitions.engine=ratis");

@@ -61,7 +61,9 @@ enum ConfirmedPublish {
     private static void stomp(Login login, String key) throws Exception {
         try (StompWire wire = login.stomp()) {
             StompWire.Frame answer = wire.ask("SEND", "c", "destination:/topic/" + key);
-            assertThat(answer.command()).as(answer.outcome()).isEqualTo("RECEIPT");
+            assertThat(answer.command())
+                    .as("%s: %s", answer.outcome(), answer.body())
+                    .isEqualTo("RECEIPT");
         }
     }
 

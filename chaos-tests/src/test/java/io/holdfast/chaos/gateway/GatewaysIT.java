@@ -25,10 +25,17 @@ import io.holdfast.chaos.gateway.Operations.Need;
 import io.holdfast.chaos.gateway.Operations.Row;
 import io.holdfast.client.Credentials;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorAdmin;
+import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.RestoredBatch;
 import io.holdfast.client.UserUpdate;
+import io.holdfast.record.Compression;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.RetainedMessage;
 import io.nats.client.Connection;
 import io.nats.client.Subscription;
@@ -44,6 +51,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -52,6 +60,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -263,6 +272,99 @@ class GatewaysIT {
                 "the record", RunningCluster.PATIENCE, () -> scene.values().size() > 2);
         assertThat(scene.values()).containsExactly("a", "b", "c");
         assertThat(audit.take(login.user())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldSayThatAMirrorTakesNoMessage(ConfirmedPublish publish) {
+        Scene scene = scene(Protocol.GRPC);
+        scene.createTopic();
+        demote(scene);
+
+        assertThatThrownBy(() -> publish.send(newUser(scene).ofAdministrator(), scene, scene.name, true))
+                .hasMessageContaining(
+                        publish == ConfirmedPublish.MQTT
+                                ? HexFormat.of().formatHex("read-only".getBytes(UTF_8))
+                                : "read-only");
+        assertThat(scene.values()).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldSayThatAMirrorTakesNoRecord(Protocol protocol) {
+        Scene scene = scene(protocol);
+        scene.createTopic();
+        demote(scene);
+
+        assertThatThrownBy(() -> administrators.get(protocol).publish(scene.name, "c"))
+                .hasMessageContainingAll("PERMANENT", protocol == Protocol.KAFKA ? "POLICY_VIOLATION" : "read-only");
+        assertThat(administrators.get(protocol).read(scene.name)).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"AMQP", "STOMP"})
+    void shouldDeliverTheRecordsOfAMirror(OpenDelivery delivery) {
+        Scene scene = scene(Protocol.GRPC);
+        client.topics().create(scene.name, 1, 1);
+        MirroredTopic mirror = demote(scene);
+        client.queueGroups()
+                .create(scene.name, scene.name, QueueGroupConfig.builder().build());
+        Login login = newUser(scene);
+        client.security().updateUser(login.user(), user -> user.addRole("administrator"));
+        AtomicBoolean hasArrived = new AtomicBoolean();
+        AtomicLong end = new AtomicLong();
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            thread.submit(() -> delivery.receive(login, scene, () -> hasArrived.set(true)));
+            RunningCluster.await("a message", RunningCluster.PATIENCE, () -> {
+                RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
+                batch.add(new LogRecord(1, null, "c".getBytes(UTF_8)));
+                end.set(client.mirrors()
+                        .copyBatches(
+                                mirror,
+                                0,
+                                new MirrorAdmin.Part(
+                                        end.get(),
+                                        List.of(new RestoredBatch(
+                                                end.get() + 1, System.currentTimeMillis(), batch.build())),
+                                        0,
+                                        0)));
+                return hasArrived.get();
+            });
+        } finally {
+            thread.shutdownNow();
+            client.security().deleteUser(login.user());
+        }
+    }
+
+    /** Bindings do not apply to copied records, because the source has routed them. */
+    @Test
+    void shouldDeliverTheRecordsOfAMirrorAsAQueue() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        scene.createTopic();
+        demote(scene);
+        Stream.of("amqp", "stomp")
+                .forEach(group -> client.queueGroups()
+                        .create(scene.name, group, QueueGroupConfig.builder().build()));
+        Login login = newUser(scene).ofAdministrator();
+        try (AmqpClients amqp = new AmqpClients();
+                StompWire wire = login.stomp()) {
+            assertThat(login.amqp(amqp)
+                            .createChannel()
+                            .basicGet(scene.name + "::amqp", true)
+                            .getBody())
+                    .asString()
+                    .isEqualTo("a");
+            wire.write("SUBSCRIBE", "", "id:1", "destination:/amq/queue/" + scene.name + "\\c\\cstomp");
+            assertThat(wire.next().body()).isEqualTo("a");
+        }
+    }
+
+    private static MirroredTopic demote(Scene scene) {
+        client.mirrors().demote(client.mirrors().describe(scene.name).status());
+        return client.mirrors().describe(scene.name);
     }
 
     /** A gateway can find a request invalid before the operation sees it. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Strings;
 import io.holdfast.cli.Main;
+import io.holdfast.cli.StoredMirrors;
+import io.holdfast.client.HoldfastClient;
 import io.holdfast.testing.EmbeddedNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +48,9 @@ final class MetricsReference {
                 EmbeddedNode.start(List.of("security.certificates=" + certificates, "security.plaintext=accept"))) {
             run("topic", "create", "orders", "--partitions", "1", "--address", node.address());
             run("queue", "create", "orders", "billing", "--address", node.address());
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                new StoredMirrors(client).fill("mirror");
+            }
             while (true) {
                 try (InputStream body =
                         URI.create(node.httpUrl() + "/metrics").toURL().openStream()) {

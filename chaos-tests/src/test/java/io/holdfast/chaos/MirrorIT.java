@@ -1,0 +1,375 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.client.BackupCut;
+import io.holdfast.client.Binding;
+import io.holdfast.client.Compaction;
+import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.DeadLetters;
+import io.holdfast.client.Exchange;
+import io.holdfast.client.ExchangeAdmin;
+import io.holdfast.client.ExchangeMessage;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.Position;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueConsumer;
+import io.holdfast.client.QueueDeclaration;
+import io.holdfast.client.QueueDelivery;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.QueueSettings;
+import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.SeekTarget;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
+import io.holdfast.client.Transaction;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A second site: what it copies, and the ways to it and back. */
+@Tag("both-engines")
+class MirrorIT {
+    private static MirrorSite first;
+    private static MirrorSite second;
+
+    @BeforeAll
+    static void start() throws IOException {
+        first = new MirrorSite(EmbeddedCluster.start(1, List.of()));
+        second = new MirrorSite(EmbeddedCluster.start(3, List.of()));
+    }
+
+    @AfterAll
+    static void stop() {
+        first.close();
+        second.close();
+    }
+
+    @Test
+    void shouldCopyRecordsSettingsSplitsAndTrimsWithTwoMirrors() throws Exception {
+        first.client().topics().create("orders", 1, 1);
+        first.send("orders", "a", "b", "c");
+        try (Producer producer = first.client().newTransactionalProducer("aborter");
+                Transaction aborted = producer.beginTransaction()) {
+            aborted.send(ProducerRecord.of("orders", null, new byte[1])).join();
+        }
+        assertThat(second.run(0, "mirror run --plan orders --from " + first.address()))
+                .contains("would create the mirror orders");
+        assertThat(second.client().topics().list("orders")).isEmpty();
+
+        try (var one = second.mirror(first, "orders*");
+                var other = second.mirror(first, "orders*")) {
+            second.awaitEqual(first, "orders");
+            first.client().topics().trim(TopicPartition.of("orders", 0), 2);
+            first.client()
+                    .topics()
+                    .update("orders", config -> config.partitions(3).retainFor(Duration.ofDays(3)));
+            first.send(
+                    "orders", IntStream.range(0, 500).mapToObj(i -> "key" + i).toArray(String[]::new));
+            first.client().topics().create("orders-late", 1, 1);
+            first.send("orders-late", "x");
+
+            second.awaitEqual(first, "orders");
+            second.awaitEqual(first, "orders-late");
+            assertThat(second.client().mirrors().describe("orders").definition())
+                    .isEqualTo(first.client().mirrors().describe("orders").definition());
+            assertThatThrownBy(() -> second.send("orders", "own")).hasMessageContaining("read-only mirror");
+            assertThatThrownBy(() -> second.client().topics().trim(TopicPartition.of("orders", 0), 3))
+                    .hasMessageContaining("read-only mirror");
+            assertThatThrownBy(() -> second.client().topics().update("orders", config -> config.partitions(4)))
+                    .hasMessageContaining("read-only mirror");
+            assertThat(second.cluster().metrics(2)).contains("holdfast_mirror_lag_seconds{topic=\"orders\"}");
+
+            second.promote(first, "orders");
+        }
+        second.send("orders", IntStream.range(0, 500).mapToObj(i -> "key" + i).toArray(String[]::new));
+        assertThat(second.records("orders").stream()
+                        .map(one -> one.partition() + new String(one.key(), UTF_8))
+                        .distinct())
+                .as("each key in one partition")
+                .hasSize(501);
+    }
+
+    @Test
+    void shouldKeepAppendTimesAndServeAGroupOfItsOwn() throws Exception {
+        first.client().topics().create("times", 1, 1);
+        first.send("times", "a");
+        copy("times");
+        first.send("times", "b");
+        second.client()
+                .queueGroups()
+                .create(
+                        "times",
+                        "local",
+                        QueueGroupConfig.builder().start(Position.earliest()).build());
+        assertThat(second.run(0, "consume times --queue local -n 1 --follow")).contains("a");
+
+        copy("times");
+
+        assertThat(second.records("times"))
+                .extracting(ReceivedRecord::appendTimeMs)
+                .isEqualTo(first.records("times").stream()
+                        .map(ReceivedRecord::appendTimeMs)
+                        .toList());
+        assertThat(second.run(0, "consume times --queue local -n 1 --follow")).contains("b");
+    }
+
+    private static void copy(String topic) throws Exception {
+        try (var mirror = second.mirror(first, topic)) {
+            second.awaitEqual(first, topic);
+        }
+    }
+
+    @Test
+    void shouldMoveAQueueAndBackWithoutALossOrARepetition() throws Exception {
+        ExchangeAdmin exchanges = first.client().exchanges();
+        exchanges.declare(Exchange.of("shop", Exchange.Type.DIRECT));
+        exchanges.declare(QueueDeclaration.of("jobs"));
+        exchanges.bind(Binding.toQueue("shop", "jobs", "old"));
+        first.send("jobs", "left", "done", "bad", "open");
+        copy("jobs");
+        assertThat(work(first, 4)).containsExactly("left", "done", "bad", "open");
+        exchanges.unbind(Binding.toQueue("shop", "jobs", "old"));
+        exchanges.bind(Binding.toQueue("shop", "jobs", "new"));
+        try (Producer producer = first.client().newProducer()) {
+            producer.send(ProducerRecord.of("jobs", null, new byte[1])
+                            .withDeliverAt(Instant.now().plusSeconds(3600)))
+                    .join();
+        }
+
+        assertThat(second.promote(first, "jobs")).contains("promoted topic jobs,", "moved 1 scheduled");
+
+        assertThatThrownBy(() -> exchanges.publish(ExchangeMessage.of("shop", "new", "late")))
+                .hasMessageContaining("read-only mirror");
+        assertThat(first.run(0, "consume jobs --queue declared")).isEmpty();
+        assertThat(second.client().exchanges().publish(ExchangeMessage.of("shop", "old", "lost")))
+                .isFalse();
+        assertThat(second.client().exchanges().publish(ExchangeMessage.of("shop", "new", "done too")))
+                .isTrue();
+        assertThat(work(second, 3)).containsExactly("left", "open", "done too");
+
+        first.promote(second, "jobs");
+
+        assertThat(first.run(0, "consume jobs --queue declared").lines()).containsExactly("left", "open");
+        assertThat(first.client().schedules().list("jobs", "", 10).records()).hasSize(1);
+        assertThat(second.client().schedules().list("jobs", "", 10).records()).isEmpty();
+    }
+
+    private static List<String> work(MirrorSite site, int count) {
+        return work(site, "jobs", "declared", count);
+    }
+
+    /** Accepts values that begin with "done", rejects those with "bad", and releases the others. */
+    private static List<String> work(MirrorSite site, String topic, String group, int count) {
+        List<String> values = new ArrayList<>();
+        try (QueueConsumer consumer = site.client()
+                .newQueueConsumer(QueueSettings.builder(topic, group).build())) {
+            for (QueueDelivery one :
+                    Stream.generate(() -> consumer.poll(PATIENCE)).limit(count).toList()) {
+                String value = new String(one.record().value(), UTF_8);
+                values.add(value);
+                (value.startsWith("done") ? one.accept() : value.startsWith("bad") ? one.reject("test") : one.release())
+                        .join();
+            }
+        }
+        return values;
+    }
+
+    @Test
+    void shouldWriteEachDeadLetterOnceAndRedriveItOnTheOtherSite() throws Exception {
+        first.client().topics().create("mail", 1, 1);
+        first.client()
+                .queueGroups()
+                .create("mail", "send", QueueGroupConfig.builder().build());
+        reject(first, "bad1", 1);
+        copy("mail");
+        second.promote(first, "mail");
+        reject(second, "bad2", 2);
+        first.promote(second, "mail");
+        reject(first, "bad3", 3);
+
+        DeadLetters letters = first.client().deadLetters("mail", "send");
+        letters.redrive(letters.list());
+
+        assertThat(first.values("mail.send.dlq")).containsExactly("bad1", "bad2", "bad3");
+        assertThat(first.run(0, "consume mail --queue send").lines()).containsExactly("bad1", "bad2", "bad3");
+    }
+
+    private static void reject(MirrorSite site, String value, int letters) {
+        site.send("mail", value);
+        assertThat(work(site, "mail", "send", 1)).containsExactly(value);
+        await("the dead letter", PATIENCE, () -> site.values("mail.send.dlq").size() >= letters);
+    }
+
+    @Test
+    void shouldCopyOffsetsUntilTheGroupMovesOnTheTarget() throws Exception {
+        first.client().topics().create("clicks", 1, 1);
+        first.send("clicks", "a", "b", "c");
+        for (String group : List.of("copied", "early")) {
+            first.client()
+                    .consumerGroups()
+                    .create(group, ConsumerGroupConfig.builder().build());
+            seek(first, group, 2);
+        }
+        try (var mirror = second.mirror(first, "clicks")) {
+            await(
+                    "the offsets",
+                    PATIENCE,
+                    () -> offsets("copied").equals(List.of(2L))
+                            && offsets("early").equals(List.of(2L)));
+        }
+        MirrorStatus outdated = second.client().mirrors().describe("clicks").status();
+        seek(second, "early", 3);
+        seek(first, "early", 1);
+        seek(first, "copied", 0);
+
+        second.promote(first, "clicks");
+
+        assertThatThrownBy(() -> second.client()
+                        .mirrors()
+                        .copyOffsets(
+                                outdated,
+                                first.client()
+                                        .consumerGroups()
+                                        .describe("copied")
+                                        .group(),
+                                List.of(new BackupCut.Offset(0, 0, 2, ""))))
+                .hasMessageContaining("another role");
+        assertThat(offsets("copied")).containsExactly(0L);
+        assertThat(offsets("early")).containsExactly(3L);
+    }
+
+    private static void seek(MirrorSite site, String group, long offset) {
+        site.client().consumerGroups().seek(group, List.of(new SeekTarget("clicks", 0, Position.offset(offset))));
+    }
+
+    private static List<Long> offsets(String group) {
+        return second.client().mirrors().offsets().stream()
+                .filter(one -> one.group().name().equals(group))
+                .flatMap(one -> one.committed().stream())
+                .map(BackupCut.Offset::offset)
+                .toList();
+    }
+
+    @Test
+    void shouldGiveNoOffsetASecondRecordThroughAForcedPromotionAndBack(@TempDir Path folder) throws Exception {
+        first.client().topics().create("pay", 1, 1);
+        first.client()
+                .queueGroups()
+                .create("pay", "bank", QueueGroupConfig.builder().build());
+        first.send("pay", "a", "b");
+        copy("pay");
+        first.send("pay", "lost1", "lost2");
+        assertThat(second.run(0, "mirror promote pay --force --plan")).contains("would promote", "May be lost");
+        second.run(0, "mirror promote pay --force");
+        second.send("pay", "c");
+        assertThat(second.records("pay").get(2).offset()).isGreaterThanOrEqualTo(1_000_000_002);
+
+        String from = " --from " + second.address();
+        assertThat(first.run(1, "mirror run --plan pay" + from)).contains("mirror demote");
+        first.run(0, "mirror demote pay");
+        assertThat(first.run(1, "mirror run --plan pay" + from)).contains("records that the source lacks");
+        Path saved = folder.resolve("saved.json");
+        assertThat(first.run(0, "mirror demote pay --save " + saved + from)).contains("saved 2 records");
+        second.run(0, "produce pay " + saved + " --input json");
+        first.promote(second, "pay");
+
+        assertThat(first.log("pay")).isEqualTo(second.log("pay"));
+        assertThat(first.run(0, "consume pay --queue bank").lines()).containsExactly("a", "b", "c", "lost1", "lost2");
+    }
+
+    @Test
+    void shouldCopyACompactedTopicWholeAfterAForcedPromotion(@TempDir Path folder) throws Exception {
+        first.client()
+                .topics()
+                .create(
+                        "prices",
+                        TopicConfig.builder()
+                                .compaction(Compaction.builder().build())
+                                .build());
+        first.send("prices", "a");
+        copy("prices");
+        first.send("prices", "lost");
+        second.run(0, "mirror promote prices --force");
+        second.send("prices", "b");
+
+        assertThat(first.run(
+                        0, "mirror demote prices --save " + folder.resolve("saved") + " --from " + second.address()))
+                .contains("saved 1", "delete it");
+        first.client().topics().delete("prices");
+        try (var mirror = first.mirror(second, "prices")) {
+            first.awaitEqual(second, "prices");
+        }
+        assertThat(first.values("prices")).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldFinishAnInterruptedPromotion() throws Exception {
+        first.client().topics().create("half", 2, 1);
+        first.send("half", "a");
+        copy("half");
+        second.client()
+                .mirrors()
+                .beginPromotion(second.client().mirrors().describe("half").status(), 0);
+        first.send("half", "late");
+        assertThat(second.run(1, "mirror status")).contains("promotion has not finished");
+        assertThatThrownBy(() -> second.send("half", "early")).hasMessageContaining("read-only mirror");
+
+        second.run(1, "mirror promote half --quiet-time 1ms --from " + first.address());
+        second.promote(first, "half");
+
+        second.send("half", "b");
+        assertThat(second.values("half")).containsExactlyInAnyOrder("a", "late", "b");
+    }
+
+    @Test
+    void shouldStopOnlyTheTopicsThatDoNotFit() throws Exception {
+        for (String topic : List.of("bad-again", "bad-gone", "bad-trimmed")) {
+            first.client().topics().create(topic, 1, 1);
+            first.send(topic, "a");
+            copy(topic);
+        }
+        first.client().topics().delete("bad-gone");
+        first.client().topics().delete("bad-again");
+        first.client().topics().create("bad-again", 1, 1);
+        first.send("bad-again", "other", "records");
+        first.send("bad-trimmed", "missed", "kept");
+        first.client().topics().trim(TopicPartition.of("bad-trimmed", 0), 2);
+        first.client().topics().create("bad-own", 1, 1);
+        second.client().topics().create("bad-own", 1, 1);
+        assertThat(second.run(1, "mirror run --plan bad-* --from " + first.address()))
+                .contains("bad-own: the target has a topic of its own");
+
+        try (var mirror = second.mirror(first, "bad-*")) {
+            second.awaitProgress("bad-again", one -> one.problem().contains("created again"));
+            second.awaitProgress("bad-gone", one -> one.problem().contains("deleted"));
+            second.awaitProgress("bad-trimmed", one -> one.missedRecords() == 1);
+            second.awaitEqual(first, "bad-trimmed");
+        }
+
+        assertThat(second.values("bad-again")).containsExactly("a");
+        assertThat(second.run(0, "doctor")).contains("mirror bad-again");
+        try (Browser browser = Browser.open(second.cluster().httpUrl(1))) {
+            browser.go("");
+            browser.see("The mirror bad-again is");
+            browser.go("topics/bad-gone");
+            browser.see("This topic is a read-only mirror");
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+}
