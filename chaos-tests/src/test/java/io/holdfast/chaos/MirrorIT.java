@@ -9,12 +9,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Compaction;
+import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.Credentials;
 import io.holdfast.client.DeadLetters;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.Exchange;
 import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.ExchangeMessage;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -34,6 +40,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -370,6 +377,89 @@ class MirrorIT {
             browser.go("topics/bad-gone");
             browser.see("This topic is a read-only mirror");
             assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldSkipAheadWhenAPlannedPromotionIsForced() throws Exception {
+        first.client().topics().create("hurried", 1, 1);
+        copy("hurried");
+        second.client()
+                .mirrors()
+                .beginPromotion(second.client().mirrors().describe("hurried").status(), 0);
+
+        second.run(0, "mirror promote hurried --force");
+
+        second.send("hurried", "a");
+        assertThat(second.records("hurried")).extracting(ReceivedRecord::offset).containsExactly(1_000_000_000L);
+    }
+
+    @Test
+    void shouldLetOnlyUsersWhoMayAlterTheClusterCopy() throws Exception {
+        try (MirrorSite site = new MirrorSite(EmbeddedCluster.startSecured(1, List.of()))) {
+            first.client().topics().create("guarded", 1, 1);
+            site.client().mirrors().follow(first.client().mirrors().describe("guarded"), 0, 1);
+            MirroredTopic mirror = site.client().mirrors().describe("guarded");
+            String admin = " --certificates " + site.cluster().certificates().resolve("admin");
+            site.run(0, "user create monitor" + admin);
+            site.run(0, "permission grant monitor operate --cluster" + admin);
+            String key = site.client()
+                    .security()
+                    .createApiKey("monitor", "test", null)
+                    .secret();
+            try (HoldfastClient monitor =
+                    site.cluster().connect(site.cluster().certificates(), Credentials.apiKey(key))) {
+                MirrorAdmin calls = monitor.mirrors();
+                Stream.<Runnable>of(
+                                () -> calls.copyBatches(mirror, 0, new MirrorAdmin.Part(0, List.of(), 5, 0)),
+                                () -> calls.copyPosition(
+                                        mirror.status(),
+                                        0,
+                                        "g",
+                                        new BackupCut.QueuePosition(0, new byte[0], List.of(), List.of())),
+                                () -> calls.copyOffsets(
+                                        mirror.status(),
+                                        new ConsumerGroup(
+                                                "g",
+                                                ConsumerGroupConfig.builder().build(),
+                                                Instant.EPOCH,
+                                                List.of(),
+                                                0),
+                                        List.of()),
+                                () -> calls.report(Map.of(1L, mirror.status().progress())),
+                                () -> calls.beginPromotion(mirror.status(), 0),
+                                calls::offsets)
+                        .forEach(call -> assertThatThrownBy(call::run)
+                                .extracting("reason")
+                                .isEqualTo(ErrorReason.PERMISSION_DENIED));
+            }
+            first.send("guarded", "a");
+            try (var running = site.mirror(first, "guarded" + admin)) {
+                site.awaitEqual(first, "guarded");
+            }
+        }
+    }
+
+    @Test
+    void shouldMoveWhatPubSubHasCreated() throws Exception {
+        String subscription;
+        try (PubSubProject shop = PubSubProject.plain(first.cluster().address(1), "shop")) {
+            String topic = shop.createTopic("refunds");
+            subscription = shop.subscribe(topic, "payouts", settings -> {});
+            shop.publish(topic, PubSubProject.message("a"));
+        }
+        String name = first.client().queueGroups().list().stream()
+                .filter(group -> group.name().endsWith("payouts"))
+                .findFirst()
+                .orElseThrow()
+                .topic();
+        copy(name);
+        second.promote(first, name);
+
+        try (PubSubProject shop = PubSubProject.plain(second.cluster().address(1), "shop")) {
+            List<?> received = shop.listen(subscription, reply -> reply.ack());
+            shop.publish(shop.name("topics/refunds"), PubSubProject.message("b"));
+            await("both messages", PATIENCE, () -> received.size() >= 2);
         }
     }
 }

@@ -79,13 +79,21 @@ final class DeclarationCopy {
                     isToQueue ? topics.get(Name.destination(binding)) : oneByNamespace.get(binding.namespace());
             if (from.bindings().contains(binding)) {
                 attempt(topic, "the binding of " + Declarations.text(binding), () -> cluster.bind(binding));
-            } else if (isToQueue) {
+            } else if (isToQueue && topic != null && isStillReadOnly(topic)) {
                 attempt(
                         topic,
                         "the removal of the binding of " + Declarations.text(binding),
                         () -> cluster.unbind(binding));
             }
         }
+    }
+
+    /** After a promotion during this round, the binding could be that of a client. */
+    private boolean isStillReadOnly(TopicCopy topic) {
+        return client.mirrors()
+                .describe(Objects.requireNonNull(topic.target()).name())
+                .status()
+                .isReadOnly();
     }
 
     /** @param topic gets a refusal as its problem; null if the change concerns no mirror */

@@ -2,6 +2,7 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -9,11 +10,21 @@ import org.jspecify.annotations.Nullable;
 record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
     static final long SKIP_MIN = 1_000_000_000;
 
-    void run(TopicChoice choice) {
+    /** Returns whether it has promoted all. A topic that fails does not hold up the others. */
+    boolean run(TopicChoice choice) {
         if (skip < SKIP_MIN) {
             throw new IllegalArgumentException("set --skip to at least " + SKIP_MIN);
         }
-        choice.in(client).forEach(this::promote);
+        boolean isComplete = true;
+        for (MirrorStatus topic : choice.in(client)) {
+            try {
+                promote(topic);
+            } catch (HoldfastException e) {
+                Output.error("topic " + topic.topic().name() + " is not promoted: " + e.getMessage());
+                isComplete = false;
+            }
+        }
+        return isComplete;
     }
 
     private void promote(MirrorStatus topic) {
@@ -23,11 +34,12 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
             return;
         }
         MirrorStatus.Progress progress = topic.progress();
-        long offsets = topic.role() == MirrorStatus.Role.PROMOTING
-                ? topic.skip()
-                : skip + (progress == null ? 0 : progress.lagRecords());
+        long offsets = topic.skip() > 0 ? topic.skip() : skip + (progress == null ? 0 : progress.lagRecords());
         if (!isPlan) {
-            client.mirrors().beginPromotion(topic, offsets);
+            if (topic.role() == MirrorStatus.Role.PROMOTING && topic.skip() == 0) {
+                client.mirrors().demote(topic); // the source may have got records since a planned promotion began
+            }
+            client.mirrors().beginPromotion(client.mirrors().describe(name).status(), offsets);
             client.mirrors().finishPromotion(client.mirrors().describe(name).status());
         }
         Output.line((isPlan ? "would promote" : "promoted") + " topic " + name + "; each partition skips " + offsets

@@ -16,7 +16,7 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
         String former = from.status().source();
         return from.status().role() == MirrorStatus.Role.PROMOTED
                 && !former.isEmpty()
-                && !isFollowing()
+                && !(isFollowing() && to.status().isReadOnly())
                 && (former.equals(to.identity()) || former.equals(to.status().source()));
     }
 

@@ -121,7 +121,7 @@ public final class MirrorCommand extends CommandGroup {
         try (HoldfastClient client = connect.connect();
                 MirrorSource source = force ? null : from.open()) {
             if (source == null) {
-                new ForcedPromotion(client, skip, plan).run(choice);
+                return new ForcedPromotion(client, skip, plan).run(choice) ? 0 : 1;
             } else if (plan) {
                 return new MirrorPlan(client, source, choice).print(true) ? 0 : 1;
             } else {

@@ -10,6 +10,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.Topic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,7 @@ final class PlannedPromotion implements AutoCloseable {
     }
 
     void run() throws IOException, InterruptedException {
-        choice.in(client);
+        choice.in(client); // reports a wrong name
         choice.checkMatched(source.describe(choice, notes).names(), "the source");
         await(this::beforeDemotion);
         await(this::beforeFence);
@@ -64,8 +65,10 @@ final class PlannedPromotion implements AutoCloseable {
         promoting().forEach(this::finish);
         HoldfastClient other = source.client();
         if (other != null) {
-            for (MirrorStatus topic : choice.in(client)) {
-                moveScheduled(other, topic);
+            for (MirrorStatus topic : choice.in(other)) {
+                if (topic.isReadOnly()) {
+                    moveScheduled(other, topic.topic());
+                }
             }
         }
     }
@@ -199,17 +202,17 @@ final class PlannedPromotion implements AutoCloseable {
     }
 
     /** The source forgets them, or it would append them too after its own promotion. */
-    private void moveScheduled(HoldfastClient other, MirrorStatus topic) throws IOException {
-        if (topic.isReadOnly() || topic.skip() > 0 || !topic.source().startsWith(source.clusterId() + "/")) {
+    private void moveScheduled(HoldfastClient other, Topic topic) throws IOException {
+        String name = topic.name();
+        List<ScheduledRecord> scheduled = WaitingRecords.of(other, topic);
+        if (scheduled.isEmpty()) {
             return;
         }
-        String name = topic.topic().name();
         Lineage both =
                 new Lineage(other.mirrors().describe(name), client.mirrors().describe(name));
-        List<ScheduledRecord> scheduled =
-                both.isFollowing() && both.from().status().isReadOnly()
-                        ? WaitingRecords.of(other, both.from().status().topic())
-                        : List.of();
+        if (!both.isFollowing() || both.to().status().isReadOnly()) {
+            return;
+        }
         new WaitingRecords(client, name, scheduled)
                 .restore(both.to().partitions().stream()
                         .map(one -> Math.max(one.start(), one.promotedAt()))
@@ -217,12 +220,10 @@ final class PlannedPromotion implements AutoCloseable {
         for (List<ScheduledRecord> some : Lists.partition(scheduled, CANCELS_PER_CALL)) {
             other.schedules().cancel(name, Lists.transform(some, ScheduledRecord::id));
         }
-        if (!scheduled.isEmpty()) {
-            if (!WaitingRecords.of(other, both.from().status().topic()).isEmpty()) {
-                throw new IOException("run the command again: the source still has scheduled records of topic " + name);
-            }
-            Output.line("moved " + scheduled.size() + " scheduled records of topic " + name);
+        if (!WaitingRecords.of(other, topic).isEmpty()) {
+            throw new IOException("run the command again: the source still has scheduled records of topic " + name);
         }
+        Output.line("moved " + scheduled.size() + " scheduled records of topic " + name);
     }
 
     @Override

@@ -20,7 +20,10 @@ final class TopicCopy {
     /** Null unless the last round has found the topic following its source. */
     private @Nullable Lineage lineage;
 
+    /** The target can store a definition in another form. It has this one if sending it has left its version as it was. */
     private byte[] sentDefinition = new byte[0];
+
+    private long sentToVersion;
     private String problem = "";
     private boolean isStopped;
 
@@ -69,8 +72,9 @@ final class TopicCopy {
         MirroredTopic from = both.from();
         MirroredTopic to = both.to();
         QueueCopy queues = new QueueCopy(client, from, to);
-        boolean isDefined =
-                Arrays.equals(from.definition(), to.definition()) || Arrays.equals(from.definition(), sentDefinition);
+        boolean isDefined = Arrays.equals(from.definition(), to.definition())
+                || (Arrays.equals(from.definition(), sentDefinition)
+                        && to.status().topic().version() == sentToVersion);
         if (!isDefined
                 || !both.isFollowing()
                 || queues.hasOtherNames()
@@ -78,6 +82,7 @@ final class TopicCopy {
             queues.deleteStale();
             client.mirrors().follow(from, to.status().epoch(), 0);
             sentDefinition = from.definition();
+            sentToVersion = to.status().topic().version();
             return;
         }
         if (to.status().role() == MirrorStatus.Role.FOLLOWING) {
