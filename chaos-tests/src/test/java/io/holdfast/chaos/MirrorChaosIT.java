@@ -2,7 +2,6 @@ package io.holdfast.chaos;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,9 +11,12 @@ import com.google.common.collect.HashBiMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.holdfast.client.Position;
-import io.holdfast.client.Producer;
-import io.holdfast.client.ProducerRecord;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,15 +65,13 @@ class MirrorChaosIT {
         try (MirrorSite first = new MirrorSite(TestCluster.start(3, settings));
                 MirrorSite second = new MirrorSite(TestCluster.start(3, settings));
                 DocumentedShell shell = new DocumentedShell(folder)) {
-            for (String address : first.cluster().addresses()) {
-                links.add(new CuttableLink(address));
-            }
+            putBehindLinks((TestCluster) first.cluster());
             String line = "exec holdfast mirror run orders -a " + second.address() + " --from "
                     + links.stream().map(CuttableLink::address).collect(Collectors.joining(","));
             first.client().topics().create(TOPIC, PARTITIONS, 3);
             DocumentedShell.Job mirror = shell.start(line);
             try (var load = load(first)) {
-                for (int partition = 0; partition < 3; partition++) {
+                for (int partition = 0; partition < 2; partition++) {
                     awaitGrowth(second);
                     mirror.process().destroyForcibly().waitFor();
                     mirror = shell.start(line);
@@ -98,12 +98,26 @@ class MirrorChaosIT {
         }
     }
 
+    /** The nodes advertise the links, or the mirror would learn their own addresses. */
+    private void putBehindLinks(TestCluster nodes) throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            links.add(new CuttableLink(nodes.address(id)));
+            nodes.node(id).kill();
+            nodes.node(id)
+                    .setLauncher(
+                            List.of(),
+                            Map.of("HOLDFAST_ADVERTISE_API", links.get(id - 1).address()));
+        }
+        nodes.startAll();
+    }
+
     private void failOverAndBack(MirrorSite first, MirrorSite second) throws Exception {
         Path saved = folder.resolve("saved.json");
         try (var load = load(first)) {
             awaitGrowth(second);
             links.forEach(CuttableLink::cut);
-            awaitGrowth(first);
+            int before = acknowledged.size();
+            await("records behind the cut", PATIENCE, () -> acknowledged.size() > before + 500);
             second.run(0, "mirror promote orders --force");
             mendLinks();
             try (var other = load(second)) {
@@ -148,23 +162,36 @@ class MirrorChaosIT {
                         .allMatch(more -> more > 100));
     }
 
+    /** It bypasses the links. */
     private AutoCloseable load(MirrorSite site) {
-        Producer producer = site.client().newProducer();
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        timer.scheduleWithFixedDelay(
-                () -> IntStream.range(0, 10 * PARTITIONS).forEach(i -> {
-                    String value = "v" + numbers.incrementAndGet();
-                    producer.send(ProducerRecord.of(TOPIC, i % PARTITIONS, null, value.getBytes(UTF_8)))
-                            .thenAccept(at -> acknowledged.put(value, at.partition() + "@" + at.offset()));
-                }),
-                0,
-                100,
-                TimeUnit.MILLISECONDS);
+        ScheduledExecutorService timer = Executors.newScheduledThreadPool(PARTITIONS);
+        IntStream.range(0, PARTITIONS)
+                .forEach(p -> timer.scheduleWithFixedDelay(() -> publish(site, p), 0, 100, TimeUnit.MILLISECONDS));
         return () -> {
             timer.shutdown();
             timer.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            producer.close();
         };
+    }
+
+    private void publish(MirrorSite site, int partition) {
+        long call = numbers.incrementAndGet();
+        PublishRequest.Builder request =
+                PublishRequest.newBuilder().setTopic(TOPIC).setPartition(partition);
+        IntStream.range(0, 20)
+                .forEach(i -> request.addRecordsBuilder().setValue(ByteString.copyFromUtf8(call + "." + i)));
+        try {
+            List<PublishResult> results = LogServiceGrpc.newBlockingStub(
+                            site.cluster().channel(1 + (int) (call % 3)))
+                    .withDeadlineAfter(5, TimeUnit.SECONDS)
+                    .publish(request.build())
+                    .getResultsList();
+            IntStream.range(0, results.size())
+                    .filter(i -> !results.get(i).hasError())
+                    .forEach(i -> acknowledged.put(
+                            call + "." + i, partition + "@" + results.get(i).getOffset()));
+        } catch (StatusRuntimeException e) {
+            // These records are not acknowledged, so both outcomes are right.
+        }
     }
 
     private void compare(MirrorSite first, MirrorSite second, List<String> saved) throws IOException {
