@@ -334,6 +334,8 @@ class MirrorIT {
                 .mirrors()
                 .beginPromotion(second.client().mirrors().describe("half").status(), 0);
         first.send("half", "late");
+        assertThat(first.run(1, "mirror run --plan half --from " + second.address()))
+                .contains("is a mirror of the target");
         assertThat(second.run(1, "mirror status")).contains("promotion has not finished");
         assertThatThrownBy(() -> second.send("half", "early")).hasMessageContaining("read-only mirror");
 

@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.ConsumerGroup;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Another Holdfast cluster. It reads a partition only if that has or just had new records, so idle ones can hibernate. */
@@ -35,6 +37,7 @@ final class HoldfastSource implements MirrorSource {
     private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final HoldfastClient client;
+    private final Supplier<String> clusterId;
     private final ExecutorService readers = Executors.newFixedThreadPool(
             READS_AT_ONCE,
             new ThreadFactoryBuilder()
@@ -63,11 +66,13 @@ final class HoldfastSource implements MirrorSource {
 
     HoldfastSource(HoldfastClient client) {
         this.client = client;
+        clusterId = Suppliers.memoizeWithExpiration(
+                () -> client.cluster().describe().id(), 1, TimeUnit.MINUTES);
     }
 
     @Override
     public String clusterId() {
-        return client.cluster().describe().id();
+        return clusterId.get();
     }
 
     @Override

@@ -34,6 +34,9 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
         if (from.identity().equals(to.identity())) {
             return "name two clusters: the source is the target";
         }
+        if (from.status().isReadOnly() && from.status().source().equals(to.identity())) {
+            return "the source is a mirror of the target, so nothing is copied before its promotion";
+        }
         if (!to.status().isReadOnly()) {
             return isSuccessor()
                     ? "run holdfast mirror demote on the target: its topic still takes records"
