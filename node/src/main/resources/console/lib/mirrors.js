@@ -27,7 +27,7 @@ export function mirrorNote(topic) {
 
 /** @param {Topic[]} topics */
 export function mirrorAttention(topics) {
-  return topics.flatMap(({ name, mirrorProgress: progress }) => (progress && (progress.problem || seconds(progress.lag) > LAG_SECONDS_MAX) ? [{
+  return topics.flatMap(({ name, mirrorProgress: progress }) => (progress && (progress.problem || Number(seconds(progress.lag)) > LAG_SECONDS_MAX) ? [{
     isBad: progress.problem !== '',
     text: `The mirror ${name} is ${lag(progress)}.`,
     advice: progress.problem ? `Not copied: ${progress.problem}` : 'Check that holdfast mirror run is running.',
