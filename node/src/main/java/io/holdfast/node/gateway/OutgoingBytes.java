@@ -5,6 +5,7 @@ import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.ThreadPools;
+import io.holdfast.node.request.ClientConnection;
 import io.holdfast.node.subject.live.EventLoops;
 import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.node.subject.live.SubscriberBacklog;
@@ -67,6 +68,9 @@ public final class OutgoingBytes {
     private int windowBytes;
     private long answerBytes;
     private long addedBytes;
+    /** The registry gets their number with each write, because an atomic addition for each message costs too much. */
+    private int uncountedMessages;
+
     private long deliveryBytes;
     private int deliveryBodies;
     private @Nullable CompletableFuture<Void> roomForDeliveries;
@@ -227,7 +231,7 @@ public final class OutgoingBytes {
     }
 
     /**
-     * Adds the frame of a message, whose middle differs from subscriber to subscriber.
+     * Adds the frame of a message, whose middle differs from subscriber to subscriber. The connection counts it as delivered.
      *
      * @param tail must not change. If it is large, all connections that get the same array share it
      * @return false if the message is dropped
@@ -251,6 +255,7 @@ public final class OutgoingBytes {
             return false;
         }
         chunk.bytes.writeBytes(start);
+        uncountedMessages++;
         attach(chunk, new OutgoingBody(rest), () -> backlog.release(0, tail, tail.length));
         return true;
     }
@@ -261,6 +266,7 @@ public final class OutgoingBytes {
         if (chunk == null) {
             return false;
         }
+        uncountedMessages++;
         if (size > JOINED_BYTES_MAX) {
             chunk.bytes.writeBytes(head).writeBytes(middle).writeBytes(tail);
             return true;
@@ -352,6 +358,10 @@ public final class OutgoingBytes {
     }
 
     private synchronized @Nullable OutgoingChunk take() {
+        if (uncountedMessages > 0) {
+            ClientConnection.of(channel).countDelivered(uncountedMessages);
+            uncountedMessages = 0;
+        }
         OutgoingChunk chunk = chunks.poll();
         if (chunk == null) {
             isDue = false;

@@ -190,10 +190,7 @@ final class NatsSession {
                 if (!output.message(frame.head(), sidBytes, frame.tail())) {
                     isSlow = true;
                     connection.execute(NatsSession.this::closeAsSlow);
-                    return true;
-                }
-                connection.socket().countDelivered(1);
-                if (++delivered == messagesMax) {
+                } else if (++delivered == messagesMax) {
                     connection.execute(() -> end(this));
                 }
                 return true;

@@ -54,7 +54,7 @@ final class MqttOutput implements SessionListener {
             return false;
         }
         if (payload.length == 0 ? output.message(EMPTY, EMPTY, packet) : output.message(packet, EMPTY, payload)) {
-            metrics.delivered(connection, 1);
+            metrics.messagesOut().inc();
             return true;
         }
         return !output.hasEnded();
