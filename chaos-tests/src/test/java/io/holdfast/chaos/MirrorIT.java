@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.Binding;
+import io.holdfast.client.ClientSettings;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupConfig;
@@ -462,6 +463,21 @@ class MirrorIT {
             List<?> received = shop.listen(subscription, reply -> reply.ack());
             shop.publish(shop.name("topics/refunds"), PubSubProject.message("b"));
             await("both messages", PATIENCE, () -> received.size() >= 2);
+        }
+    }
+
+    @Test
+    void shouldChangeTheRoleOfMorePartitionsThanANodeCanOpen() throws Exception {
+        try (MirrorSite site = new MirrorSite(EmbeddedCluster.startWith(
+                        1, List.of("partitions.open-max=2", "partitions.hibernate-after=2s")));
+                HoldfastClient impatient = HoldfastClient.connect(ClientSettings.builder(site.address())
+                        .requestTimeout(Duration.ofSeconds(1))
+                        .build())) {
+            site.client().topics().create("wide", 6, 1);
+
+            impatient.mirrors().demote(site.client().mirrors().describe("wide").status());
+
+            assertThat(site.run(0, "mirror status")).contains("demoted");
         }
     }
 }

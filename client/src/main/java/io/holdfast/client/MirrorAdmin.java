@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.Iterables;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -117,12 +118,22 @@ public final class MirrorAdmin {
                 .setRole(role)
                 .setSkip(skip)
                 .build();
-        calls.call(
-                true,
-                null,
-                channel -> MirrorServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(ROLE_MINUTES_MAX, TimeUnit.MINUTES)
-                        .setMirrorRole(request));
+        Stopwatch time = Stopwatch.createStarted();
+        while (true) {
+            try {
+                calls.call(
+                        true,
+                        null,
+                        channel -> MirrorServiceGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(ROLE_MINUTES_MAX, TimeUnit.MINUTES)
+                                .setMirrorRole(request));
+                return;
+            } catch (HoldfastException e) { // a node opens further partitions only when the first ones hibernate
+                if (e.reason() != ErrorReason.OVERLOADED || time.elapsed().toMinutes() >= ROLE_MINUTES_MAX) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /**
