@@ -32,13 +32,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two sites of three processes each, under load: kills, a cut link, and both kinds of promotion with their ways back. */
-@Tag("slow")
+/** Two sites of three nodes each, under load: kills, a cut link, and both kinds of promotion with their ways back. */
 @Timeout(1200)
 class MirrorChaosIT {
     private static final String TOPIC = "orders";
@@ -58,7 +58,25 @@ class MirrorChaosIT {
         }
     }
 
+    @Test
+    void shouldContinueAfterTheKillOfTheMirror() throws Exception {
+        try (MirrorSite first = new MirrorSite(EmbeddedCluster.start(3, List.of()));
+                MirrorSite second = new MirrorSite(EmbeddedCluster.start(3, List.of()));
+                DocumentedShell shell = new DocumentedShell(folder)) {
+            first.client().topics().create(TOPIC, PARTITIONS, 3);
+            try (var load = load(first)) {
+                DocumentedShell.Job mirror = shell.start(
+                        "exec holdfast mirror run orders -a " + second.address() + " --from " + first.address());
+                awaitGrowth(second);
+                mirror.process().destroyForcibly().waitFor();
+                second.promote(first, TOPIC);
+            }
+            compare(first, second, List.of());
+        }
+    }
+
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"ratis", "shared"})
     void shouldKeepEachRecordAtItsOffset(String engine) throws Exception {
         List<String> settings = List.of("partitions:", "  engine: " + engine);

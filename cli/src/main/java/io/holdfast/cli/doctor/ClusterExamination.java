@@ -349,8 +349,8 @@ final class ClusterExamination {
         int looked = 0;
         for (QueueGroup group : client.queueGroups().list()) {
             if (mirrored.contains(group.topic() + "/" + group.name())) {
-                continue;
-            } // its members are at the source
+                continue; // its members are at the source
+            }
             looked++;
             String stored = "queue group " + group.topic() + "/" + group.name();
             String name = group.displayName().isEmpty() ? stored : group.displayName() + " (" + stored + ")";

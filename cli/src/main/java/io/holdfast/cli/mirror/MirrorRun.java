@@ -158,8 +158,8 @@ final class MirrorRun implements AutoCloseable {
                 return; // another process has created or promoted it
             }
             if (e.isRetryable()) {
-                client.mirrors().list();
-            } // if the whole cluster is gone, each further topic would wait as long
+                client.mirrors().list(); // if the whole cluster is gone, each further topic would wait as long
+            }
             topic.stop("at the target: " + e.getMessage());
         }
     }

@@ -108,8 +108,8 @@ final class PartitionCopy {
             reader.add(from.status().partition(number), stream);
         } catch (HoldfastException e) {
             if (e.isRetryable()) {
-                throw e;
-            } // each further partition could wait as long
+                throw e; // each further partition could wait as long
+            }
             failed("at the target: " + e.getMessage());
         }
     }
