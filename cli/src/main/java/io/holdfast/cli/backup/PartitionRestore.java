@@ -11,6 +11,7 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.RestoredBatch;
 import io.holdfast.client.StoredBatch;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.node.log.BackupOperations;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
@@ -36,7 +37,6 @@ final class PartitionRestore {
     /** An older node does not count headers. Each Raft entry has room for so many. */
     private static final int ADJACENT_MAX = 1000;
 
-    private static final int CALL_GAP_MAX = 65_535;
     /** Nodes refuse an append time that is twice as far in the future. */
     private static final long CLOCKS_APART_MS = 30_000;
 
@@ -158,7 +158,7 @@ final class PartitionRestore {
 
     private boolean fits(Frame frame, List<Frame> call, long bytes) {
         return bytes + size(frame) <= callBytes
-                && frame.firstOffset() - call.get(call.size() - 1).end() <= CALL_GAP_MAX;
+                && frame.firstOffset() - call.get(call.size() - 1).end() <= BackupOperations.PLACED_GAP_MAX;
     }
 
     private static long size(Frame frame) {
@@ -192,7 +192,7 @@ final class PartitionRestore {
     }
 
     private void sendPlaced(List<Frame> frames) {
-        if (frames.get(0).firstOffset() - end > CALL_GAP_MAX) {
+        if (frames.get(0).firstOffset() - end > BackupOperations.PLACED_GAP_MAX) {
             skipTo(frames.get(0).firstOffset());
         }
         List<RestoredBatch> batches = frames.stream()

@@ -86,9 +86,10 @@ final class ClusterExamination {
         new EngineExamination(findings).run(client.cluster());
         List<Topic> topics = client.topics().list();
         topics(topics, health);
-        new MirrorExamination(findings).run(client, topics);
-        queueGroups(new ClientExamination(client.connections(), findings).run());
-        consumerGroups();
+        List<MirrorStatus> mirrors = client.mirrors().known();
+        new MirrorExamination(findings).run(topics, mirrors);
+        queueGroups(mirrors, new ClientExamination(client.connections(), findings).run());
+        consumerGroups(mirrors);
         new TransactionExamination(
                         findings, client.cluster().describe().answered().now())
                 .run(client.transactions());
@@ -341,8 +342,8 @@ final class ClusterExamination {
         }
     }
 
-    private void queueGroups(boolean listsClients) {
-        Set<String> mirrored = client.mirrors().known().stream()
+    private void queueGroups(List<MirrorStatus> mirrors, boolean listsClients) {
+        Set<String> mirrored = mirrors.stream()
                 .flatMap(one ->
                         one.queueGroups().stream().map(group -> one.topic().name() + "/" + group))
                 .collect(Collectors.toSet());
@@ -398,8 +399,8 @@ final class ClusterExamination {
         findings.fine(looked + " queue groups examined");
     }
 
-    private void consumerGroups() {
-        Set<String> mirrors = client.mirrors().known().stream()
+    private void consumerGroups(List<MirrorStatus> mirrors) {
+        Set<String> readOnly = mirrors.stream()
                 .filter(MirrorStatus::isReadOnly)
                 .map(one -> one.topic().name())
                 .collect(Collectors.toSet());
@@ -408,7 +409,7 @@ final class ClusterExamination {
             looked++;
             ConsumerGroupDescription described = client.consumerGroups().describe(group.name());
             long lag = described.partitions().stream()
-                    .filter(one -> !mirrors.contains(one.partition().topic()))
+                    .filter(one -> !readOnly.contains(one.partition().topic()))
                     .mapToLong(ConsumerGroupDescription.Partition::lag)
                     .sum();
             ClientExamination.members(described, findings);

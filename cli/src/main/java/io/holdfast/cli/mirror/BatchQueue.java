@@ -2,6 +2,7 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.RestoredBatch;
+import io.holdfast.node.log.BackupOperations;
 import io.holdfast.record.InvalidBatchException;
 import io.holdfast.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The batches of a partition between their read and their append. Not thread-safe. */
 final class BatchQueue {
-    /** What a call can leave out before a batch. */
-    private static final int GAP_MAX = 65_535;
 
     /** About what a batch takes besides its bytes, in a call and in the heap. */
     private static final int BATCH_BYTES = 128;
@@ -60,7 +59,7 @@ final class BatchQueue {
         long sum = 0;
         for (RestoredBatch batch : batches) {
             sum += size(batch);
-            if (batch.firstOffset() - end > GAP_MAX || (!part.isEmpty() && sum > bytesMax)) {
+            if (batch.firstOffset() - end > BackupOperations.PLACED_GAP_MAX || (!part.isEmpty() && sum > bytesMax)) {
                 return new MirrorAdmin.Part(stored, part, batch.firstOffset(), start);
             }
             part.add(batch);

@@ -9,7 +9,6 @@ import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.DeclaredQueue;
 import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,16 +97,8 @@ final class DeclarationCopy {
 
     /** @param topic gets a refusal as its problem; null if the change concerns no mirror */
     private static void attempt(@Nullable TopicCopy topic, String what, Runnable change) {
-        if (topic == null) {
-            return;
-        }
-        try {
-            change.run();
-        } catch (HoldfastException e) {
-            if (e.isRetryable()) {
-                throw e;
-            }
-            topic.addProblem(what + " is not copied: " + e.getMessage());
+        if (topic != null) {
+            topic.attempt(what, change);
         }
     }
 }

@@ -17,11 +17,14 @@ final class FirstCopy {
     }
 
     void show(MirrorRun run) {
+        if (hasCaughtUp) {
+            return;
+        }
         List<MirrorStatus.Progress> running = run.topics().values().stream()
                 .map(run::progress)
                 .filter(one -> one != null && one.problem().isEmpty())
                 .toList();
-        if (hasCaughtUp || running.isEmpty() || run.topics().values().stream().anyMatch(TopicCopy::isChanging)) {
+        if (running.isEmpty() || run.topics().values().stream().anyMatch(TopicCopy::isChanging)) {
             return;
         }
         long left =

@@ -1,6 +1,5 @@
 package io.holdfast.cli.mirror;
 
-import com.google.common.base.Strings;
 import com.google.common.collect.Streams;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.RemoteStorage;
@@ -15,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Prints what a copy or a planned promotion would do. */
 record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice) {
@@ -32,25 +31,13 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
             MirroredTopic to = targets.found().get(from.name());
             if (to != null && !to.status().isReadOnly() && new Lineage(from, to).isFollowing()) {
                 Output.line("topic " + from.name() + " is promoted");
-            } else if (obstacles.computeIfAbsent(
-                            from.name(), name -> to == null ? null : Strings.emptyToNull(obstacle(from, to)))
-                    == null) {
-                long records = IntStream.range(0, from.partitions().size())
-                        .mapToLong(p -> from.partitions()
-                                .get(p)
-                                .offsetsFrom(
-                                        to == null || p >= to.partitions().size()
-                                                ? 0
-                                                : to.partitions().get(p).end()))
-                        .sum();
-                Output.line("would " + (to == null ? "create" : "continue") + " the mirror " + from.name() + ": "
-                        + from.partitions().size() + " partitions, up to " + records + " records to copy"
-                        + (!promotes
-                                ? ""
-                                : source.client() == null
-                                        ? "; then promote it, once its producers have stopped"
-                                        : "; then demote its source, and promote it"));
-                RemoteStorage.note(from.status().topic()).ifPresent(Output::line);
+                continue;
+            }
+            String obstacle = to == null ? "" : obstacle(from, to);
+            if (!obstacle.isEmpty()) {
+                obstacles.put(from.name(), obstacle);
+            } else if (!obstacles.containsKey(from.name())) {
+                printCopy(from, to, promotes);
             }
         }
         Set<String> active = promotes ? source.activeGroups() : Set.of();
@@ -60,6 +47,23 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
         }
         obstacles.forEach((topic, why) -> Output.line("cannot copy topic " + topic + ": " + why));
         return obstacles.isEmpty();
+    }
+
+    private void printCopy(MirroredTopic from, @Nullable MirroredTopic to, boolean promotes) {
+        List<MirroredTopic.Partition> present = to == null ? List.of() : to.partitions();
+        long records = 0;
+        for (int p = 0; p < from.partitions().size(); p++) {
+            records += from.partitions()
+                    .get(p)
+                    .offsetsFrom(p < present.size() ? present.get(p).end() : 0);
+        }
+        String promotion = source.client() == null
+                ? "; then promote it, once its producers have stopped"
+                : "; then demote its source, and promote it";
+        Output.line("would " + (to == null ? "create" : "continue") + " the mirror " + from.name() + ": "
+                + from.partitions().size() + " partitions, up to " + records + " records to copy"
+                + (promotes ? promotion : ""));
+        RemoteStorage.note(from.status().topic()).ifPresent(Output::line);
     }
 
     private String obstacle(MirroredTopic from, MirroredTopic to) {

@@ -6,7 +6,6 @@ import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.ConsumerGroup;
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
@@ -52,7 +51,7 @@ final class OffsetCopy {
             if (!changed.isEmpty()
                     || (!byTopic.containsKey(id)
                             && !known.interest().contains(to.status().topic().id()))) {
-                write(topic, to, group.group(), changed);
+                topic.attempt("consumer group " + group.group().name(), () -> write(to, group.group(), changed));
             }
         }
     }
@@ -71,17 +70,10 @@ final class OffsetCopy {
                         one.metadata()));
     }
 
-    private void write(TopicCopy topic, MirroredTopic to, ConsumerGroup group, List<BackupCut.Offset> offsets) {
-        try {
-            if (!cluster.copyOffsets(to.status(), group, offsets)) {
-                notes.once("consumer group " + group.name() + " has read " + to.name()
-                        + " on the target, so it keeps its offsets there");
-            }
-        } catch (HoldfastException e) {
-            if (e.isRetryable()) {
-                throw e;
-            }
-            topic.addProblem("consumer group " + group.name() + " is not copied: " + e.getMessage());
+    private void write(MirroredTopic to, ConsumerGroup group, List<BackupCut.Offset> offsets) {
+        if (!cluster.copyOffsets(to.status(), group, offsets)) {
+            notes.once("consumer group " + group.name() + " has read " + to.name()
+                    + " on the target, so it keeps its offsets there");
         }
     }
 }

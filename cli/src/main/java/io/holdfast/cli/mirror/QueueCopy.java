@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
@@ -29,23 +28,15 @@ record QueueCopy(HoldfastClient client, MirroredTopic from, MirroredTopic to) {
                 .forEach(name -> client.queueGroups().delete(to.name(), name));
     }
 
-    /** Returns why a group was not copied; empty if all were. */
-    String run() {
+    void run(TopicCopy topic) {
         Map<String, BackupCut.Queue> present = byName(to);
-        String problem = "";
         for (BackupCut.Queue queue : from.queueGroups()) {
-            try {
-                BackupCut.Queue known = present.get(queue.group().name());
+            BackupCut.Queue known = present.get(queue.group().name());
+            topic.attempt("queue group " + queue.group().name(), () -> {
                 configure(queue.group(), known);
                 position(queue, known);
-            } catch (HoldfastException e) {
-                if (e.isRetryable()) {
-                    throw e;
-                }
-                problem = "queue group " + queue.group().name() + " is not copied: " + e.getMessage();
-            }
+            });
         }
-        return problem;
     }
 
     private void configure(QueueGroup group, BackupCut.@Nullable Queue known) {

@@ -2,6 +2,7 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.consensus.metadata.SubjectHomes;
 import java.util.Collection;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -10,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** The topics that a command concerns. */
 final class TopicChoice {
     /** The stores of the brokers themselves. */
-    private static final List<String> INTERNAL = List.of("__*", "holdfast-mqtt");
+    private static final List<String> INTERNAL = List.of("__*", SubjectHomes.FALLBACK);
 
     @Parameters(
             paramLabel = "TOPIC",

@@ -1,6 +1,7 @@
 package io.holdfast.cli.mirror;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.record.WallClock;
@@ -62,6 +63,18 @@ final class TopicCopy {
         }
     }
 
+    /** Copies a group or a declaration. A final refusal becomes the problem of the topic, and holds up nothing else. */
+    void attempt(String what, Runnable copy) {
+        try {
+            copy.run();
+        } catch (HoldfastException e) {
+            if (e.isRetryable()) {
+                throw e;
+            }
+            addProblem(what + " is not copied: " + e.getMessage());
+        }
+    }
+
     /** After a change of the definition, the rest waits for the next round. */
     void step(Lineage both, long timeMs) {
         String obstacle = both.obstacle(client);
@@ -97,7 +110,7 @@ final class TopicCopy {
             partitions.forEach(partition -> partition.step(from, to, timeMs));
         }
         lineage = both;
-        addProblem(queues.run());
+        queues.run(this);
     }
 
     @Nullable

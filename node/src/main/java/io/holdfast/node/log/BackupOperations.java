@@ -32,7 +32,9 @@ public final class BackupOperations {
     /** The most that the header of a batch takes in a Raft entry. */
     private static final int HEADER_BYTES = 64;
 
-    private static final int PLACED_GAP_MAX = 65_535;
+    /** The most offsets that a call can leave out before a batch. */
+    public static final int PLACED_GAP_MAX = 65_535;
+
     private static final long OFFSET_MAX = 1L << 62;
     /** The clock of the backed-up cluster may have been ahead of this one's. */
     private static final long CLOCKS_APART_MS = 60_000;
