@@ -480,4 +480,52 @@ class MirrorIT {
             assertThat(site.run(0, "mirror status")).contains("demoted");
         }
     }
+
+    @Test
+    void shouldLeaveTheDeadLettersOfAnotherTopicAlone() {
+        for (String topic : List.of("sales", "sales.eu")) {
+            first.client().topics().create(topic, 1, 1);
+            first.client()
+                    .queueGroups()
+                    .create(topic, "tax", QueueGroupConfig.builder().build());
+            first.client()
+                    .backups()
+                    .restoreDeadLetterTopic(
+                            topic + ".tax.dlq", TopicConfig.builder().build());
+        }
+
+        first.client()
+                .backups()
+                .restoreDeadLetterTopic(
+                        "sales.vat.eu.dlq1", TopicConfig.builder().build());
+
+        for (String choice : List.of("sales", "sales* --except sales.eu")) {
+            assertThat(first.run(0, "mirror demote --plan " + choice))
+                    .contains("sales.tax.dlq", "sales.vat.eu.dlq1")
+                    .doesNotContain("sales.eu");
+        }
+        assertThat(first.run(0, "mirror demote --plan sales.eu.tax.dlq")).contains("sales.eu.tax.dlq");
+    }
+
+    @Test
+    void shouldCopyDuringABackupAndRestoreAMirrorAsAnOrdinaryTopic(@TempDir Path folder) throws Exception {
+        first.client().topics().create("kept", 1, 1);
+        first.send("kept", "a", "b");
+        try (MirrorSite site = new MirrorSite(EmbeddedCluster.start(1, List.of()));
+                var mirror = site.mirror(first, "kept")) {
+            site.awaitEqual(first, "kept");
+            site.client().backups().cuts().hold(7, true);
+            first.client().topics().trim(TopicPartition.of("kept", 0), 1);
+            first.send("kept", "c");
+            await("the record", PATIENCE, () -> site.values("kept").contains("c"));
+            site.client().backups().cuts().release(7);
+            site.awaitEqual(first, "kept");
+
+            site.run(0, "backup create " + folder);
+            site.run(0, "backup restore " + folder + " --topic kept=restored");
+
+            site.send("restored", "d");
+            assertThat(site.values("restored")).containsExactly("b", "c", "d");
+        }
+    }
 }

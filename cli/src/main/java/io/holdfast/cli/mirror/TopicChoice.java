@@ -3,6 +3,8 @@ package io.holdfast.cli.mirror;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.record.DeadLetterTopics;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -28,10 +30,16 @@ final class TopicChoice {
 
     boolean includes(MirrorStatus status) {
         String name = status.topic().name();
-        return includes(name)
-                || (status.topic().deadLetters()
-                        && !isExcluded(name)
-                        && patterns.stream().anyMatch(topic -> name.startsWith(topic + ".")));
+        if (!status.topic().deadLetters() || patterns.contains(name)) {
+            return includes(name);
+        }
+        // A dead-letter topic can have groups with dead letters too.
+        List<String> withOrigins = new ArrayList<>();
+        for (String topic = name; topic != null; topic = DeadLetterTopics.topicOf(topic)) {
+            withOrigins.add(topic);
+        }
+        return withOrigins.stream().anyMatch(this::includes)
+                && withOrigins.stream().noneMatch(topic -> matches(exceptions, topic));
     }
 
     private boolean isExcluded(String topic) {
