@@ -4,6 +4,9 @@ import { html, nothing } from './html.js';
 
 /** What a topic keeps, in words. */
 export function retention(config) {
+  if (config.stream) {
+    return streamRetention(config.stream);
+  }
   const limits = [
     config.retainFor ? duration(seconds(config.retainFor)) : '',
     Number(config.retainBytes) > 0 ? `${bytes(config.retainBytes)} a partition` : '',
@@ -11,6 +14,17 @@ export function retention(config) {
     { INTEREST: 'until all groups are done', WORK_QUEUE: 'until its group is done' }[config.settled] ?? '',
   ].filter(Boolean);
   return limits.length === 0 ? 'everything' : limits.join(', ');
+}
+
+function streamRetention(stream) {
+  const limits = [
+    stream.ageMax ? duration(seconds(stream.ageMax)) : '',
+    Number(stream.bytesMax) > 0 ? bytes(stream.bytesMax) : '',
+    Number(stream.recordsMax) > 0 ? `${stream.recordsMax} records` : '',
+    Number(stream.subjectRecordsMax) > 0 ? `${stream.subjectRecordsMax} of each subject` : '',
+    { INTEREST: 'while a group wants them', WORK_QUEUE: 'until their group is done' }[stream.settled] ?? '',
+  ].filter(Boolean);
+  return `as a stream: ${limits.join(', ') || 'everything'}`;
 }
 
 const exists = (config) => config.partitions !== undefined;
@@ -24,11 +38,11 @@ const isNoLimit = (text) => /^(0+\s*[a-z]*)?$/i.test(text);
 /** Inputs for the settings of a topic. @param {object} [config] what it has now */
 export const settingsFields = (config = {}) => html`
   <label>Store the subjects <input name="subjects" placeholder="none, or orders.> refunds.*" autocomplete="off" .value=${subjectsValue(config)}></label>
-  <label>Keep records for <input name="retainFor" placeholder="no limit, or 7d" .value=${spanValue(config.retainFor)}></label>
-  <label>Largest size of a partition <input name="retainBytes" placeholder="no limit, or 10GiB"
+  <label>Keep records for <input name="retainFor" placeholder="no limit, or 7d" ?disabled=${Boolean(config.stream)} .value=${spanValue(config.retainFor)}></label>
+  <label>Largest size of a partition <input name="retainBytes" placeholder="no limit, or 10GiB" ?disabled=${Boolean(config.stream)}
     .value=${sizeValue(config.retainBytes)}></label>
   <label>Ignore repeated message ids within <input name="dedupWindow" placeholder="never, or 1h" .value=${spanValue(config.dedupWindow)}></label>
-  <label class="check"><input type="checkbox" name="compact" ?checked=${Boolean(config.compaction)}> Keep only the last record of each key</label>
+  <label class="check"><input type="checkbox" name="compact" ?disabled=${Boolean(config.stream)} ?checked=${Boolean(config.compaction)}> Keep only the last record of each key</label>
   <label>Largest batch of records <input name="maxMessageBytes" placeholder="limit of the nodes, or 2MiB"
     .value=${sizeValue(config.maxMessageBytes)}></label>
   <label>Refuse timestamps older than <input name="timestampBeforeMax" placeholder="no limit, or 7d" .value=${spanValue(config.timestampBeforeMax)}></label>

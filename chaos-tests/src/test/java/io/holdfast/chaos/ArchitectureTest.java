@@ -406,6 +406,7 @@ class ArchitectureTest {
                 "backup",
                 "compaction",
                 "scrub",
+                "stream",
                 "retention",
                 "queue",
                 "consumer",

@@ -20,6 +20,12 @@ public final class Refusal extends RuntimeException {
     /** A fact of a request that succeeds only after another one from the same client. */
     public static final String OUT_OF_ORDER = "out_of_order";
 
+    /** A fact: the rule by which a stream has refused a batch, such as {@code subject_offset}. */
+    public static final String STREAM_RULE = "stream_rule";
+
+    /** A fact: what the condition of a record should have expected. */
+    public static final String ACTUAL = "actual";
+
     /** A fact of OVERLOADED: the partition is hibernated, and must wait for other partitions. */
     public static final String AWAITS_ACTIVATION = "awaits_activation";
 

@@ -4,11 +4,13 @@ import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.queue.ImagePolicies;
 import io.holdfast.node.queue.QueueServices;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.security.UserRates;
 import io.holdfast.node.server.ApiServer;
+import io.holdfast.node.stream.StreamServices;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.router.Router;
 
@@ -23,6 +25,8 @@ public record CoreServices(
         LogServices log,
         ConsumerGroupServices consumerGroups,
         QueueServices queueGroups,
+        ImagePolicies policies,
+        StreamServices streams,
         Router router,
         LiveBus bus,
         UserRates rates,

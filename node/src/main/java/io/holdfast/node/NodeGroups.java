@@ -51,6 +51,7 @@ final class NodeGroups {
     final MetadataReplica metadata;
     final MetadataClient metadataClient;
     final ParentGates gates;
+    final ImagePolicies policies;
     final PartitionHost partitions;
     final LocalReplicas replicas;
     final SharedEngine sharedEngine;
@@ -107,6 +108,7 @@ final class NodeGroups {
         base.nodeOperations.joined(formation.formation(), metadata, state);
 
         gates = new ParentGates(state);
+        policies = new ImagePolicies(state, gates);
         partitions = new PartitionHost(
                 base.data.resolve(DataFolders.PARTITIONS),
                 base.tables,
@@ -117,7 +119,7 @@ final class NodeGroups {
                 state::apiAddress,
                 WallClock::millis,
                 threads.timer,
-                components(base, state, gates),
+                components(base, state, policies),
                 new PartitionSettings(
                         config.segmentBytesMax(),
                         Math.min(1 << 20, config.limits().batchBytesMax()),
@@ -187,11 +189,11 @@ final class NodeGroups {
         return known.isEmpty() ? base.config.initialNodes().getOrDefault(node, "") : known;
     }
 
-    private static PartitionComponents components(NodeFoundation base, ClusterState state, ParentGates gates) {
+    private static PartitionComponents components(NodeFoundation base, ClusterState state, ImagePolicies policies) {
         NodeThreads threads = base.threads;
         return new PartitionComponents(
                 new QueueResources(
-                        new ImagePolicies(state, gates),
+                        policies,
                         new RecordCache(base.memory.share(MemoryUse.RECORD_CACHE)),
                         base.memory.share(MemoryUse.KEY_INDEX),
                         threads.requests,
@@ -201,6 +203,7 @@ final class NodeGroups {
                 new ScheduleResources(
                         threads.requests,
                         WallClock::millis,
-                        base.registry.histogram("holdfast.schedule.lateness.millis")::update));
+                        base.registry.histogram("holdfast.schedule.lateness.millis")::update),
+                topicId -> state.image().topic(topicId));
     }
 }

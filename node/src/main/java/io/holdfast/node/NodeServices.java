@@ -33,6 +33,7 @@ import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.schedule.ScheduleServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
+import io.holdfast.node.stream.StreamServices;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveLinks;
 import io.holdfast.node.subject.router.Router;
@@ -103,6 +104,7 @@ final class NodeServices {
         DeadLetterRoute deadLetters = protocols.deadLetterRoute(node);
         queueGroups =
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
+        StreamServices streams = steps.started("streams", new StreamServices(node, log, queueGroups.idle()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
         base.figures.register(new TopicFigures(node));
@@ -130,6 +132,8 @@ final class NodeServices {
                 log,
                 consumerGroups,
                 queueGroups,
+                groups.policies,
+                streams,
                 router,
                 bus,
                 security.guard().rates(),

@@ -77,6 +77,7 @@ public final class ProtocolHost {
 
     /** For the protocol whose clients wait for records. Without one, the node starts retention itself. */
     public void startRetention(AwaitedRecords awaited) {
+        core.streams().keep(awaited);
         Preconditions.checkState(!hasRetention, "retention has already started");
         hasRetention = true;
         NodeContext node = core.node();

@@ -25,6 +25,9 @@ public final class DeclaredNames {
     private static final int TOPIC_CHARACTERS_MAX =
             249 - DeadLetterTopics.name("", GROUP).length();
 
+    /** The limit for the name of a group. */
+    private static final int JETSTREAM_CHARACTERS_MAX = 100;
+
     private static final String ESCAPE = "_-";
     /** No text in UTF-8 has this byte. */
     private static final String DIGEST = ESCAPE + "FF";
@@ -49,10 +52,19 @@ public final class DeclaredNames {
         String whole = namespace.equals(ROOT)
                 ? escaped(queue, true, RESERVED.matcher(queue).matches())
                 : NAMESPACE + escaped(namespace, false, false) + "." + escaped(queue, true, false);
-        if (whole.length() <= TOPIC_CHARACTERS_MAX) {
+        return shortened(whole, TOPIC_CHARACTERS_MAX);
+    }
+
+    /** The topic of a stream of JetStream, or the queue group of its consumer. */
+    public static String ofJetStream(String name) {
+        return shortened(escaped(name, true, RESERVED.matcher(name).matches()), JETSTREAM_CHARACTERS_MAX);
+    }
+
+    private static String shortened(String whole, int charactersMax) {
+        if (whole.length() <= charactersMax) {
             return whole;
         }
-        return whole.substring(0, TOPIC_CHARACTERS_MAX - DIGEST.length() - DIGEST_CHARACTERS)
+        return whole.substring(0, charactersMax - DIGEST.length() - DIGEST_CHARACTERS)
                 + DIGEST
                 + Hashing.sha256().hashString(whole, UTF_8).toString().substring(0, DIGEST_CHARACTERS);
     }

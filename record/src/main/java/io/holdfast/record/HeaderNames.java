@@ -23,6 +23,18 @@ public final class HeaderNames {
     /** The subject to which a receiver sends its reply, in UTF-8. */
     public static final String REPLY_TO = "holdfast-reply-to";
 
+    /** A stream appends the record only if the last one of its subject has this offset, in decimal. -1: if there is none. */
+    public static final String EXPECTED_SUBJECT_OFFSET = "holdfast-expected-subject-offset";
+
+    /** The same for the last offset that the stream has used. */
+    public static final String EXPECTED_LAST_OFFSET = "holdfast-expected-last-offset";
+
+    /** The same for the message id of the record that was appended last. */
+    public static final String EXPECTED_LAST_ID = "holdfast-expected-last-id";
+
+    /** In a stream, the record replaces the earlier ones of its {@code subject}, or {@code all}. */
+    public static final String ROLLUP = "holdfast-rollup";
+
     /** Start of all these names. */
     public static final String RESERVED_PREFIX = "holdfast-";
 

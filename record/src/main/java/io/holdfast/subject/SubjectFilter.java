@@ -110,4 +110,14 @@ public final class SubjectFilter {
     public String toString() {
         return text;
     }
+
+    /** Whether some subject matches a filter of each list. An empty list stands for all subjects. */
+    public static boolean anyOverlap(List<String> some, List<String> others) {
+        List<SubjectFilter> parsed = others.stream().map(SubjectFilter::parse).toList();
+        return some.isEmpty()
+                || others.isEmpty()
+                || some.stream()
+                        .map(SubjectFilter::parse)
+                        .anyMatch(one -> parsed.stream().anyMatch(one::overlaps));
+    }
 }

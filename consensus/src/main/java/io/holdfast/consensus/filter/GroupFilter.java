@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The records that a queue group wants: those that match both parts. It never changes for a group. Immutable.
+ * The records that a queue group wants: those that match both parts. It changes only for a group that consumes a stream. Immutable.
  *
  * @param subjects filters of which one must match the subject; empty for all subjects
  * @param headers the text of a {@link HeaderFilter}; empty for all headers

@@ -57,6 +57,9 @@ public final class DeadLetterTargets {
         if (topic.getDeadLettersOf() != 0) {
             return "belongs to one queue group, whose purge would delete all letters";
         }
+        if (topic.getConfig().hasStream()) {
+            return "is a stream, whose rules could refuse letters";
+        }
         return topic.getConfig().getSubjectsCount() > 0 ? "lists subjects, but dead letters keep their own" : null;
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.metadata;
 
 import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 
 /** Estimates the heap that a node needs for topics, replicas, queue groups and declarations. */
@@ -22,6 +23,9 @@ public final class MetadataSizes {
                 (long) replicas * REPLICA_BYTES + (long) image.groups().all().size() * QUEUE_GROUP_BYTES;
         for (TopicRow topic : image.topics().values()) {
             bytes += topic.getSerializedSize() + (long) topic.getAssignmentsCount() * PARTITION_BYTES;
+        }
+        for (GroupRow group : image.groups().all()) {
+            bytes += group.getConfig().getStreamConsumer().getSerializedSize();
         }
         for (Namespace namespace : image.namespaces().all().values()) {
             long rows = (long) namespace.exchanges().size()

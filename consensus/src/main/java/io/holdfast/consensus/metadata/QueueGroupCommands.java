@@ -60,7 +60,8 @@ final class QueueGroupCommands {
                     + "' is a work queue, which would delete the other records unprocessed");
             return image;
         }
-        if (DeadLetterTargets.refuses(image, topic.getName(), command.getName(), command.getConfig(), context)) {
+        if (StreamGroups.refuses(image, topic, command.getConfig(), context)
+                || DeadLetterTargets.refuses(image, topic.getName(), command.getName(), command.getConfig(), context)) {
             return image;
         }
         GroupRow group = GroupRow.newBuilder()
@@ -91,7 +92,8 @@ final class QueueGroupCommands {
             context.refuse(MetadataResult.METADATA_RESULT_VERSION_MISMATCH);
             return image;
         }
-        if (!GroupFilter.of(existing.getConfig()).isSameAs(GroupFilter.of(command.getConfig()))) {
+        if (!GroupFilter.of(existing.getConfig()).isSameAs(GroupFilter.of(command.getConfig()))
+                && !StreamGroups.mayChangeSubjects(image, existing)) {
             context.refuse("create another group for other subjects or another filter: "
                     + QueueGroups.describeFilter(existing) + ", and this cannot be changed");
             return image;

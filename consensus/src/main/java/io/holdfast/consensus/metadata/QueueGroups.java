@@ -35,6 +35,9 @@ public final class QueueGroups implements MetadataSection {
             Suppliers.memoize(() -> Multimaps.index(all(), GroupRow::getName));
     private final Supplier<Set<String>> deadLetterTopics = Suppliers.memoize(() ->
             all().stream().map(group -> group.getConfig().getDeadLetterTopic()).collect(Collectors.toSet()));
+    private final Supplier<ListMultimap<String, GroupRow>> byDeliverSubject = Suppliers.memoize(() -> Multimaps.index(
+            all().stream().filter(group -> !deliverSubject(group).isEmpty()).iterator(), QueueGroups::deliverSubject));
+
     private final long nextId;
 
     private QueueGroups(
@@ -160,5 +163,14 @@ public final class QueueGroups implements MetadataSection {
         GroupFilter filter = GroupFilter.of(group.getConfig());
         return "group '" + group.getName() + "' of topic '" + group.getTopic() + "' delivers "
                 + (filter.isSelective() ? "only " + filter.text() : "all records");
+    }
+
+    /** The consumers of streams that deliver to the subscribers of a subject. */
+    public ListMultimap<String, GroupRow> byDeliverSubject() {
+        return byDeliverSubject.get();
+    }
+
+    private static String deliverSubject(GroupRow group) {
+        return group.getConfig().getStreamConsumer().getDeliverSubject();
     }
 }

@@ -107,6 +107,11 @@ public final class SubjectHomes {
     /** The home of the subject with this name while no topic lists it. */
     public @Nullable Home byName(String name) {
         TopicRow topic = topics.get(name);
-        return topic == null || topic.getDeadLettersOf() != 0 || Topics.isSystem(name) ? null : new Home(topic, true);
+        return topic == null
+                        || topic.getDeadLettersOf() != 0
+                        || Topics.isSystem(name)
+                        || (topic.getConfig().hasStream() && storesSubjects(topic))
+                ? null
+                : new Home(topic, true);
     }
 }

@@ -9,12 +9,15 @@ import io.holdfast.consensus.producer.ProducerTable.Verdict;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.consensus.schedule.ScheduleTable;
+import io.holdfast.consensus.stream.IncomingRecord;
+import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchReply;
 import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.RedrivenLetter;
 import io.holdfast.internal.v1.ScheduledBatch;
+import io.holdfast.internal.v1.StreamRefusal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ final class BatchApplier {
     private final ScheduleTable schedule;
     private final DedupTable dedup;
     private final QueueTable queues;
+    private final StreamTable stream;
     private final OpenTransactions transactions;
     private final BooleanSupplier isReadOnly;
     /** The longest deduplication window among the batches of the current entry. */
@@ -46,6 +50,7 @@ final class BatchApplier {
             ScheduleTable schedule,
             DedupTable dedup,
             QueueTable queues,
+            StreamTable stream,
             OpenTransactions transactions,
             BooleanSupplier isReadOnly) {
         this.isReadOnly = isReadOnly;
@@ -54,6 +59,7 @@ final class BatchApplier {
         this.schedule = schedule;
         this.dedup = dedup;
         this.queues = queues;
+        this.stream = stream;
     }
 
     /** Refuses, from now on, batches that were routed by key under an older version than this. */
@@ -64,9 +70,10 @@ final class BatchApplier {
     /**
      * Decides what happens to a batch, and updates the tables.
      *
+     * @param records of the batch, if the rules of a stream apply to it; otherwise empty
      * @param endOfLog the offset that the batch gets if it is appended to the log
      */
-    BatchReply admit(BatchHeader batch, long endOfLog, long nowMs) throws IOException {
+    BatchReply admit(BatchHeader batch, List<IncomingRecord> records, long endOfLog, long nowMs) throws IOException {
         if (isReadOnly.getAsBoolean()) {
             return refused(BatchResult.BATCH_RESULT_READ_ONLY, 0);
         }
@@ -95,20 +102,20 @@ final class BatchApplier {
                         batch.getFirstSequence(),
                         batch.getRecordCount());
         return switch (decision.verdict()) {
-            case APPEND -> admitNew(batch, decision.skip(), endOfLog, nowMs);
+            case APPEND -> admitNew(batch, records, decision.skip(), endOfLog, nowMs);
             case DUPLICATE -> duplicate(BatchResult.BATCH_RESULT_DUPLICATE, decision.firstOffset(), decision.dueMs());
             case DUPLICATE_OFFSET_UNKNOWN -> refused(BatchResult.BATCH_RESULT_DUPLICATE_OFFSET_UNKNOWN, 0);
             case FENCED -> refused(BatchResult.BATCH_RESULT_FENCED, decision.expected());
             case GAP -> refused(BatchResult.BATCH_RESULT_GAP, decision.expected());
             case GAP_AFTER_RECOVERY ->
                 batch.getMayResume()
-                        ? admitNew(batch, 0, endOfLog, nowMs)
+                        ? admitNew(batch, records, 0, endOfLog, nowMs)
                         : refused(BatchResult.BATCH_RESULT_GAP, decision.expected()).toBuilder()
                                 .setMayResume(true)
                                 .build();
             case UNKNOWN_PRODUCER ->
                 batch.getMayResume()
-                        ? admitNew(batch, 0, endOfLog, nowMs)
+                        ? admitNew(batch, records, 0, endOfLog, nowMs)
                         : refused(BatchResult.BATCH_RESULT_UNKNOWN_PRODUCER, 0);
             case FOREIGN -> refused(BatchResult.BATCH_RESULT_FOREIGN_PRODUCER, 0);
         };
@@ -121,7 +128,8 @@ final class BatchApplier {
         windowMs = 0;
     }
 
-    private BatchReply admitNew(BatchHeader batch, int skip, long endOfLog, long nowMs) throws IOException {
+    private BatchReply admitNew(BatchHeader batch, List<IncomingRecord> records, int skip, long endOfLog, long nowMs)
+            throws IOException {
         if (batch.hasKeysVersion() && batch.getKeysVersion() < keysVersion) {
             return refused(BatchResult.BATCH_RESULT_KEYS_MOVED, keysVersion);
         }
@@ -140,6 +148,14 @@ final class BatchApplier {
         }
         if (batch.hasExpectedOffset() && batch.getExpectedOffset() != endOfLog) {
             return refused(BatchResult.BATCH_RESULT_OFFSET_MISMATCH, endOfLog);
+        }
+        StreamRefusal refusal =
+                skip < records.size() ? stream.check(batch, records.subList(skip, records.size()), endOfLog) : null;
+        if (refusal != null) {
+            return BatchReply.newBuilder()
+                    .setResult(BatchResult.BATCH_RESULT_STREAM_REFUSAL)
+                    .setStreamRefusal(refusal)
+                    .build();
         }
         windowMs = Math.max(windowMs, window);
         if (!batch.hasScheduled()) {

@@ -24,9 +24,11 @@ final class MirrorApplier {
     private static final long STORED_GAP_MIN = 1 << 16;
 
     private final PartitionState partition;
+    private final StreamApplier stream;
     private volatile MirrorState state;
 
-    MirrorApplier(PartitionState partition, MirrorState stored) {
+    MirrorApplier(PartitionState partition, StreamApplier stream, MirrorState stored) {
+        this.stream = stream;
         this.partition = partition;
         state = stored;
     }
@@ -92,7 +94,8 @@ final class MirrorApplier {
         startAt(copy.getStartOffset(), log);
     }
 
-    private List<AcceptedBatch> accept(List<BatchHeader> batches, long end, PartitionReply.Builder reply) {
+    private List<AcceptedBatch> accept(List<BatchHeader> batches, long end, PartitionReply.Builder reply)
+            throws IOException {
         List<AcceptedBatch> accepted = new ArrayList<>();
         long offset = end;
         long appendMs = state.getAppendMs();
@@ -108,6 +111,7 @@ final class MirrorApplier {
                     batch.getCrc(),
                     batch.getGapBefore(),
                     appendMs));
+            stream.appended(stream.decode(batch, position), 0, offset, appendMs);
             partition.batchAppended(batch, offset, batch.getRecordCount());
             reply.addBatchesBuilder()
                     .setResult(BatchResult.BATCH_RESULT_APPENDED)

@@ -22,14 +22,19 @@ import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.schedule.ScheduledRecord;
 import io.holdfast.consensus.session.SessionTable;
+import io.holdfast.consensus.stream.ReplicaStream;
+import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.timestamp.ReplicaTimestamps;
 import io.holdfast.consensus.timestamp.TimestampTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.consensus.transaction.ReplicaTransactions;
 import io.holdfast.consensus.transaction.coordinator.TransactionTable;
+import io.holdfast.internal.v1.TopicRow;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The components that every partition has. Components are registered only here: the table in {@link #TABLES}, and the component's work in a
@@ -38,9 +43,13 @@ import java.util.concurrent.CompletableFuture;
  * @param queues resources that the queue groups of all partitions on the node share
  * @param consumerGroups the same for consumer groups
  * @param schedules the same for scheduled records
+ * @param topics finds a topic in the metadata of the node, by its id
  */
 public record PartitionComponents(
-        QueueResources queues, ConsumerGroupResources consumerGroups, ScheduleResources schedules) {
+        QueueResources queues,
+        ConsumerGroupResources consumerGroups,
+        ScheduleResources schedules,
+        LongFunction<@Nullable TopicRow> topics) {
     static final List<TableType<?>> TABLES = List.of(
             ProducerTable.TYPE,
             QueueTable.TYPE,
@@ -52,14 +61,17 @@ public record PartitionComponents(
             RetainedTable.TYPE,
             TimestampTable.TYPE,
             RelayTable.TYPE,
+            StreamTable.TYPE,
             TransactionTable.TYPE);
 
     List<ReplicaComponent> of(PartitionReplica replica) {
         ReplicaSubjects subjects = new ReplicaSubjects(replica.log());
+        ReplicaStream stream = new ReplicaStream(replica, topics);
         return List.<ReplicaComponent>of(
                 subjects,
+                stream,
                 new ReplicaProducers(replica),
-                new ReplicaQueues(replica, subjects, queues),
+                new ReplicaQueues(replica, subjects, stream, queues),
                 new ReplicaConsumerGroups(replica, consumerGroups),
                 new ReplicaSchedule(replica, schedules, record -> append(replica, record)),
                 new ReplicaMessageIds(replica),

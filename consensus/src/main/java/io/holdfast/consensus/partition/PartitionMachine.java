@@ -13,6 +13,8 @@ import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.PayloadStore;
+import io.holdfast.consensus.stream.ReplicaStream;
+import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.MirrorState;
@@ -187,6 +189,9 @@ final class PartitionMachine extends GroupMachine {
 
     @Override
     protected boolean mayCheckpoint() {
+        if (table(StreamTable.TYPE).changedBytes() > ReplicaStream.CHANGED_BYTES_URGENT) {
+            transfers.stopWaiting();
+        }
         return transfers.isIdle(lastApplied().index(), followerEnds());
     }
 

@@ -18,6 +18,7 @@ import io.holdfast.consensus.raft.MovableGroup;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
+import io.holdfast.consensus.stream.ReplicaStream;
 import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.transaction.OpenTransaction;
 import io.holdfast.consensus.transaction.OpenTransactions;
@@ -59,6 +60,7 @@ public final class PartitionReplica implements Replica {
     private final ReplicaConsumerGroups consumerGroups;
     private final ReplicaSchedule schedule;
     private final ReplicaRelay relay;
+    private final ReplicaStream stream;
 
     private final ReplicaLifecycle lifecycle;
     private volatile long usedNanos = System.nanoTime();
@@ -95,6 +97,8 @@ public final class PartitionReplica implements Replica {
         this.consumerGroups = find(this.components, ReplicaConsumerGroups.class);
         this.schedule = find(this.components, ReplicaSchedule.class);
         this.relay = find(this.components, ReplicaRelay.class);
+        this.stream = find(this.components, ReplicaStream.class);
+        writes.encoder().setStreamRules(stream::rules);
         ends.set(hibernatedLog.nextOffset(), hibernatedLog.stableOffset());
     }
 
@@ -312,6 +316,10 @@ public final class PartitionReplica implements Replica {
 
     public ReplicaRelay relay() {
         return relay;
+    }
+
+    public ReplicaStream stream() {
+        return stream;
     }
 
     public ReplicaMessageIds messageIds() {

@@ -15,6 +15,8 @@ import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.session.SessionTable;
+import io.holdfast.consensus.stream.IncomingRecord;
+import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.consensus.transaction.coordinator.TransactionTable;
 import io.holdfast.internal.v1.AppendCommand;
@@ -31,6 +33,7 @@ import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitCommand;
 import io.holdfast.internal.v1.SplitState;
+import io.holdfast.internal.v1.StreamCommand;
 import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.storage.log.AcceptedBatch;
 import io.holdfast.storage.log.FrameId;
@@ -70,6 +73,7 @@ final class PartitionState {
     private final OpenTransactions transactions;
     private final BatchApplier admission;
     private final MirrorApplier mirror;
+    private final StreamApplier stream;
     private long nowMs;
     private SplitState split;
     private volatile CompactionState compaction;
@@ -84,12 +88,14 @@ final class PartitionState {
             inOrder.add(table(type));
         }
         transactions = table(OpenTransactions.TYPE);
-        mirror = new MirrorApplier(this, checkpoint.getMirror());
+        stream = new StreamApplier(this);
+        mirror = new MirrorApplier(this, stream, checkpoint.getMirror());
         admission = new BatchApplier(
                 table(ProducerTable.TYPE),
                 table(ScheduleTable.TYPE),
                 table(DedupTable.TYPE),
                 table(QueueTable.TYPE),
+                table(StreamTable.TYPE),
                 transactions,
                 mirror::isReadOnly);
         nowMs = checkpoint.getNowMs();
@@ -148,7 +154,7 @@ final class PartitionState {
 
     /** Whether the command only appends records and changes queue groups, and needs no rows from disk. */
     boolean isQuick(PartitionCommand command) {
-        if (command.getAppend().getMirror().getStartOffset() > 0) {
+        if (command.getAppend().getMirror().getStartOffset() > 0 || stream.concerns(command.getAppend())) {
             return false;
         }
         if (!command.hasAppend() && command.getCommandCase() != PartitionCommand.CommandCase.COMMAND_NOT_SET) {
@@ -186,6 +192,7 @@ final class PartitionState {
             case SPLIT -> reply.setSplitOffset(split(command.getSplit().getVersion(), log));
             case MIRROR_FENCE -> mirror.fence(command.getMirrorFence(), log, nowMs);
             case MIRROR_DISCARD -> mirror.discard(command.getMirrorDiscard(), log);
+
             case COMPACT -> {
                 log.remove(Compactions.removed(command.getCompact()));
                 compaction = Compactions.after(compaction, command.getCompact(), nowMs);
@@ -204,11 +211,14 @@ final class PartitionState {
             MessageLite answer = null;
             if (component.getComponent() == OpenTransactions.TYPE.id()) {
                 end(EndTransactionsCommand.parseFrom(component.getCommand()), entry, log);
+            } else if (component.getComponent() == StreamTable.TYPE.id()) {
+                answer = stream.apply(StreamCommand.parseFrom(component.getCommand()), log, nowMs);
             } else {
                 answer = table.apply(component.getCommand(), entry);
             }
             reply.addComponents(answer == null ? ByteString.EMPTY : answer.toByteString());
         }
+        stream.endEntry();
         return reply.setLogStartOffset(log.startOffset())
                 .setHighWatermark(log.nextOffset())
                 .build();
@@ -247,6 +257,7 @@ final class PartitionState {
 
     private void append(FrameId id, AppendCommand append, PartitionLog log, PartitionReply.Builder reply)
             throws IOException {
+        stream.beginAppend(id, append, log, nowMs);
         if (append.hasMirror()) {
             mirror.copy(id, append, log, nowMs, reply);
             nowMs = Math.max(nowMs, mirror.state().getAppendMs());
@@ -267,7 +278,9 @@ final class PartitionState {
             BatchHeader whole = batch.getScheduled().getInPayload()
                     ? withScheduledBytes(batch, payload(id, append, log), position)
                     : batch;
-            BatchReply result = admission.admit(whole, offset, nowMs);
+            List<IncomingRecord> records = stream.decode(batch, position);
+            boolean isRestored = append.hasBeginOffset();
+            BatchReply result = admission.admit(whole, isRestored ? List.of() : records, offset, nowMs);
             if (result.getResult() == BatchResult.BATCH_RESULT_APPENDED) {
                 offset += batch.getGapBefore();
                 nowMs = Math.max(nowMs, batch.getAppendMs());
@@ -275,6 +288,7 @@ final class PartitionState {
                 int count = batch.getRecordCount() - skip;
                 accepted.add(new AcceptedBatch(
                         position, batch.getSize(), count, skip, batch.getCrc(), batch.getGapBefore(), nowMs - entryMs));
+                stream.appended(records, skip, offset, nowMs);
                 batchAppended(batch, offset, count);
                 offset += count;
             }
@@ -330,7 +344,7 @@ final class PartitionState {
         return !batch.hasScheduled() || batch.getScheduled().getInPayload();
     }
 
-    private static ByteBuffer payload(FrameId id, AppendCommand append, PartitionLog log) throws IOException {
+    static ByteBuffer payload(FrameId id, AppendCommand append, PartitionLog log) throws IOException {
         return append.getPayload().isEmpty()
                 ? log.readPayload(id)
                 : append.getPayload().asReadOnlyByteBuffer();

@@ -87,6 +87,7 @@ public final class ReplicaWrites {
                 throw replica.notLeader();
             }
             if (bytes > 0) {
+                replica.stream().checkRoom(parts.get(0).bytes());
                 limits.pay(bytes);
             }
         } catch (Refusal e) {

@@ -2,6 +2,7 @@ package io.holdfast.consensus.proposal;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.stream.StreamRefusals;
 import io.holdfast.internal.v1.BatchReply;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.v1.ErrorReason;
@@ -80,6 +81,7 @@ public final class BatchReplies {
                         ErrorReason.ERROR_REASON_KEYS_MOVED,
                         "refresh the routes and choose the partition again: some keys now belong to another partition",
                         Map.of("keys_version", expected));
+            case BATCH_RESULT_STREAM_REFUSAL -> StreamRefusals.of(batch.getStreamRefusal());
             case BATCH_RESULT_READ_ONLY -> Refusal.readOnly("the topic");
             case BATCH_RESULT_NOT_SCHEDULED ->
                 Refusal.invalid("nothing to do: the record is no longer in the schedule");

@@ -6,10 +6,12 @@ import io.holdfast.consensus.component.Proposal;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.PartitionCommand;
+import io.holdfast.internal.v1.StreamRules;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ public final class EntryEncoder {
     private final LongSupplier clockMs;
     private final LongSupplier nanos;
     private volatile boolean keepsAll;
+    private volatile Supplier<@Nullable StreamRules> streamRules = () -> null;
     /** Time at which all bytes appended so far would have been written at exactly that rate. */
     private long doneNanos;
 
@@ -59,6 +62,7 @@ public final class EntryEncoder {
             return entry(command, null);
         }
         AppendCommand.Builder append = AppendCommand.newBuilder();
+        addStreamRules(append);
         int bytes = 0;
         for (BatchAppend one : appends) {
             append.addBatches(one.header());
@@ -71,6 +75,7 @@ public final class EntryEncoder {
 
     /** Encodes an entry that appends batches, whose bytes are the payload. */
     NewEntry encode(PartitionCommand.Builder command, AppendCommand.Builder append, ByteBuffer payload) {
+        addStreamRules(append);
         ByteBuffer beside = payload.hasRemaining() ? payload : null;
         if (isKept(payload.remaining())) {
             append.setPayload(UnsafeByteOperations.unsafeWrap(payload));
@@ -123,5 +128,17 @@ public final class EntryEncoder {
 
     void setKeepsAll(boolean all) {
         keepsAll = all;
+    }
+
+    /** @param rules null unless the topic is a stream */
+    public void setStreamRules(Supplier<@Nullable StreamRules> rules) {
+        streamRules = rules;
+    }
+
+    private void addStreamRules(AppendCommand.Builder append) {
+        StreamRules rules = streamRules.get();
+        if (rules != null) {
+            append.setStream(rules);
+        }
     }
 }

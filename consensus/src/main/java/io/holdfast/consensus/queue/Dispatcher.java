@@ -93,6 +93,7 @@ final class Dispatcher {
     static QueueOpen open(QueuePolicy policy, long startOffset) {
         return QueueOpen.newBuilder()
                 .setSelective(policy.isSelective())
+                .setNumbersDeliveries(policy.consumer() != null)
                 .setStartOffset(startOffset)
                 .setFirstDeadNumber(DeadLetters.randomFirstNumber())
                 .build();

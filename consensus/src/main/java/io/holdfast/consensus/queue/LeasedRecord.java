@@ -9,6 +9,7 @@ import io.holdfast.record.LogRecord;
  * @param failed number of earlier failures
  * @param alone whether the member gets no other record until this one is settled, because the record may have crashed its last consumer
  * @param follows whether the lease also has an earlier record of its key: see {@link KeyRuns}
+ * @param number of the delivery; 0 unless the group consumes a stream
  */
 public record LeasedRecord(
         long offset,
@@ -19,4 +20,5 @@ public record LeasedRecord(
         int delivered,
         int failed,
         boolean alone,
-        boolean follows) {}
+        boolean follows,
+        long number) {}

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ final class MatchSearch {
     /** Requests wait this long for the search at most. */
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    final GroupFilter filter;
     private final QueuePartition partition;
     private final QueuePartition.Finder finder;
     private final LongSupplier cursor;
@@ -55,12 +57,13 @@ final class MatchSearch {
     /** @param found runs after each step that has found records */
     MatchSearch(
             QueuePartition partition,
-            QueuePartition.Finder finder,
+            QueuePolicy policy,
             LongSupplier cursor,
             QueueResources resources,
             Runnable found) {
         this.partition = partition;
-        this.finder = finder;
+        this.filter = policy.filter();
+        this.finder = partition.finder(policy);
         this.cursor = cursor;
         this.resources = resources;
         this.found = found;

@@ -76,7 +76,7 @@ public final class QueueCoordinator {
         this.partition = partition;
         policies = resources.policies();
         executor = resources.executor();
-        records = new RecordCache.View(resources.cache(), this::readIfThere);
+        records = new RecordCache.View(resources.cache(), this::readIfThere, partition::isRemoved);
         clock = new LeaderClock(partition, nanoTime);
         selective = new SelectiveGroups(partition, this, resources);
         demand = new MemberDemand(partition::nowMs);
@@ -262,11 +262,24 @@ public final class QueueCoordinator {
         QueuePolicy policy = policies.of(groupId);
         return policy == null
                 ? CompletableFuture.failedFuture(Dispatcher.noSuchGroup())
-                : Settlements.write(writer, groupId, policy, settlements, transaction)
+                : Settlements.write(
+                                policy.consumer() == null
+                                        ? writer
+                                        : (operation, isPatient) -> writer.change(operation, isPatient)
+                                                .thenApply(result -> reported(groupId, result)),
+                                groupId,
+                                policy,
+                                settlements,
+                                transaction)
                         .thenApply(failures -> {
                             rates.count(groupId, settlements, failures);
                             return failures;
                         });
+    }
+
+    private QueueResult reported(long groupId, QueueResult result) {
+        result.getGivenUpList().forEach(records -> policies.gaveUp(groupId, records));
+        return result;
     }
 
     /** Reports on the state of groups and records. */
@@ -381,8 +394,9 @@ public final class QueueCoordinator {
             return;
         }
         CompletableFuture.allOf(groupIds.stream()
-                        .flatMap(groupId ->
-                                Stream.of(true, false).map(alone -> change(table -> expiry(table, groupId, alone))))
+                        .flatMap(groupId -> Stream.of(true, false)
+                                .map(alone -> change(table -> expiry(table, groupId, alone))
+                                        .thenApply(result -> reported(groupId, result))))
                         .toArray(CompletableFuture[]::new))
                 .whenComplete((ok, failure) -> expiring.set(false));
     }
@@ -400,7 +414,7 @@ public final class QueueCoordinator {
             return null;
         }
         QueueExpire.Builder expire = QueueExpire.newBuilder()
-                .setFailuresMax(alone ? policy.failuresMax() : Integer.MAX_VALUE)
+                .setFailuresMax(alone || policy.consumer() != null ? policy.failuresMax() : Integer.MAX_VALUE)
                 .setDiscardDead(policy.discardDead())
                 .setRoutesDead(policy.backlog().routesDead())
                 .setParkDead(policy.parksDead());
@@ -410,10 +424,7 @@ public final class QueueCoordinator {
                 expire.addLeases(LeasedRange.newBuilder()
                         .setRange(OffsetRange.newBuilder().setFrom(run.from()).setTo(run.to()))
                         .setLeaseId(run.status().leaseId())
-                        .setDelayMs(
-                                policy.delaysAfterLease()
-                                        ? policy.retryDelay(run.status().failed())
-                                        : 0));
+                        .setDelayMs(policy.expiryDelay(run.status().failed())));
             }
         }
         return expire.getLeasesCount() == 0

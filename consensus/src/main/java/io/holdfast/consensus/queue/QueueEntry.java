@@ -182,26 +182,6 @@ final class QueueEntry {
         return endOfLog;
     }
 
-    private static LeasedRecord leased(
-            long offset,
-            RecordCache.Found found,
-            long leaseMs,
-            long leaseId,
-            GrantedRange granted,
-            boolean alone,
-            boolean follows) {
-        return new LeasedRecord(
-                offset,
-                found.appendMs(),
-                found.record(),
-                leaseId,
-                leaseMs,
-                granted.getDelivered(),
-                granted.getFailed(),
-                alone,
-                follows);
-    }
-
     private void decide(Change change) {
         QueueOperation operation = partition.ask(change.operation());
         if (operation == null) {
@@ -425,8 +405,18 @@ final class QueueEntry {
         for (Chosen one : chosen) {
             GrantedRange range = granted.get(one.offset());
             if (range != null) {
-                leased.add(leased(
-                        one.offset(), one.found(), leaseMs, result.getLeaseId(), range, one.alone(), one.follows()));
+                long number = result.getFirstDelivery() == 0 ? 0 : result.getFirstDelivery() + leased.size();
+                leased.add(new LeasedRecord(
+                        one.offset(),
+                        one.found().appendMs(),
+                        one.found().record(),
+                        result.getLeaseId(),
+                        leaseMs,
+                        range.getDelivered(),
+                        range.getFailed(),
+                        one.alone(),
+                        one.follows(),
+                        number));
             }
         }
         return leased;

@@ -3,7 +3,6 @@ package io.holdfast.consensus.queue;
 import io.holdfast.consensus.Leadership;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.EntryProposer;
-import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.OpenTransactions;
@@ -43,8 +42,11 @@ public interface QueuePartition extends Leadership {
         MatchingOffsets find(long from, long until, int max);
     }
 
-    /** Finds the records that match a valid filter. The name of the topic is the subject of records without one. */
-    Finder finder(String topic, GroupFilter filter);
+    /** Finds the records that match the filter of a group. The name of the topic is the subject of records without one. */
+    Finder finder(QueuePolicy policy);
+
+    /** Whether the topic is a stream that no longer has this record. */
+    boolean isRemoved(long offset);
 
     /** Index of the last Raft entry that this replica has applied. */
     long appliedIndex();

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.GrantedRange;
 import org.jspecify.annotations.Nullable;
 
 /** The policies of queue groups, from the metadata. Any thread. */
@@ -17,4 +18,7 @@ public interface QueuePolicies {
 
     /** Whether the group was deleted. False if this node may only not know it yet. */
     boolean isDeleted(long groupId);
+
+    /** Called at the leader, at most once, for records that have failed too often in a group that consumes a stream. */
+    default void gaveUp(long groupId, GrantedRange records) {}
 }

@@ -5,17 +5,21 @@ import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
+import io.holdfast.consensus.stream.StreamFilter;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
+import io.holdfast.v1.StreamConsumerConfig;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a group wants its records delivered: the values of {@link QueueConfig}, with defaults for missing ones. Immutable.
  *
  * @param leaseTotalMaxMs longest duration of a lease, including all extensions
  * @param topic name of the group's topic
+ * @param consumer null unless the group consumes a stream
  * @param held keys of which the group gets no records from this partition yet
  */
 public record QueuePolicy(
@@ -35,6 +39,7 @@ public record QueuePolicy(
         String topic,
         GroupFilter filter,
         BacklogPolicy backlog,
+        @Nullable StreamConsumerConfig consumer,
         HeldKeys held) {
     /** Also applies to groups that were created before this setting existed. */
     public static final long LEASE_TOTAL_MAX_MS_DEFAULT = 12 * 3_600_000L;
@@ -57,6 +62,7 @@ public record QueuePolicy(
                 topic,
                 GroupFilter.of(config),
                 BacklogPolicy.of(config),
+                config.hasStreamConsumer() ? config.getStreamConsumer() : null,
                 HeldKeys.NONE);
     }
 
@@ -84,6 +90,7 @@ public record QueuePolicy(
                 topic,
                 filter,
                 backlog,
+                consumer,
                 isKeyed() || keys.isEmpty() ? keys : HeldKeys.ALL);
     }
 
@@ -117,7 +124,7 @@ public record QueuePolicy(
 
     /** Whether a record that reached the failure limit blocks its key until an operator decides about it. */
     boolean parksDead() {
-        return order == QueueOrder.QUEUE_ORDER_KEYED_PARK_FAILED;
+        return order == QueueOrder.QUEUE_ORDER_KEYED_PARK_FAILED || (consumer != null && consumer.getParkDead());
     }
 
     /** Whether a record with this status does not block later records of its key. */
@@ -130,7 +137,8 @@ public record QueuePolicy(
      */
     boolean isSuspect(Status status) {
         Status.Failure failure = status.failure();
-        return failure != null
+        return consumer == null
+                && failure != null
                 && failure.reason().equals(QueueState.LEASE_RAN_OUT)
                 && status.failed() + 1 >= failuresMax;
     }
@@ -158,5 +166,18 @@ public record QueuePolicy(
     long retryDelay(int failedBefore) {
         double exact = Math.min((double) retryDelayMaxMs, retryDelayMs * Math.pow(2, failedBefore));
         return Math.round(exact * (0.8 + 0.4 * ThreadLocalRandom.current().nextDouble()));
+    }
+
+    /** Delay before the next delivery of a record whose lease has expired. */
+    long expiryDelay(int failedBefore) {
+        if (consumer != null && consumer.getExpiryDelaysCount() > 0) {
+            return Durations.toMillis(
+                    consumer.getExpiryDelays(Math.min(failedBefore, consumer.getExpiryDelaysCount() - 1)));
+        }
+        return delaysAfterLease ? retryDelay(failedBefore) : 0;
+    }
+
+    StreamFilter streamFilter() {
+        return StreamFilter.of(filter.subjects(), consumer == null ? 0 : consumer.getLastPerSubjectUntil());
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,7 @@ public final class RecordCache {
 
         private final RecordCache cache;
         private final Source source;
+        private final LongPredicate isRemoved;
         /** The batches decoded so far: from their first offset to the offset after their last. */
         private final TreeMap<Long, Long> extents = new TreeMap<>();
 
@@ -90,14 +92,21 @@ public final class RecordCache {
 
         private long goneUntil;
 
-        View(RecordCache cache, Source source) {
+        /** @param isRemoved whether a record is gone although the log or the cache may still have it */
+        View(RecordCache cache, Source source, LongPredicate isRemoved) {
+            this.isRemoved = isRemoved;
             this.cache = cache;
             this.source = source;
         }
 
         /** The record at this offset; null if the log no longer has it. */
         @Nullable
-        synchronized Found at(long offset) {
+        Found at(long offset) {
+            Found found = inLog(offset);
+            return found == null || isRemoved.test(offset) ? null : found;
+        }
+
+        private synchronized @Nullable Found inLog(long offset) {
             if (offset >= goneFrom && offset < goneUntil) {
                 return null;
             }

@@ -42,6 +42,10 @@ final class RecordSelector {
     private final RecordCache.View records;
     private final Map<String, Long> leasedBy;
     private long leased;
+
+    /** How many more records may get their first delivery. */
+    private long firstRoom;
+
     private final Candidates candidates;
 
     private final KeyedGroup.Heads heads;
@@ -79,6 +83,7 @@ final class RecordSelector {
         leasedBy = new HashMap<>(state.runs().leasedBy());
         leased = state.runs().records(RunPhase.RUN_PHASE_LEASED);
         this.heads = heads;
+        firstRoom = policy.consumer() == null ? Long.MAX_VALUE : policy.inFlightMax() - StreamProgress.unsettled(state);
         occupied = state.runs().alone().keySet().stream()
                 .filter(member -> policy.holdsSuspect(state, member))
                 .collect(Collectors.toCollection(HashSet::new));
@@ -131,6 +136,9 @@ final class RecordSelector {
                 break;
             }
             Status status = candidates.statusAt(offset);
+            if (status.failed() == 0 && firstRoom <= 0) {
+                continue;
+            }
             RecordCache.Found found = records.at(offset);
             long size = found == null ? 0 : size(found);
             if (!chosen.isEmpty() && bytes + size > bytesMax) {
@@ -160,6 +168,7 @@ final class RecordSelector {
             } else {
                 chosen.add(new Chosen(offset, found, false, status.failed() > 0, false));
                 runHeads.add(offset);
+                firstRoom -= status.failed() == 0 ? 1 : 0;
                 bytes += size;
             }
         }

@@ -12,6 +12,9 @@ import io.holdfast.consensus.filter.HeaderFilter;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.queue.state.SnapshotStates;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.stream.ReplicaStream;
+import io.holdfast.consensus.stream.StreamFilter;
+import io.holdfast.consensus.stream.StreamSearch;
 import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.consensus.transaction.OpenTransactions;
@@ -40,12 +43,14 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     private final Timer timer;
     private final Executor executor;
     private final ReplicaSubjects subjects;
+    private final ReplicaStream stream;
 
     /** Until this time, a closed replica may be about to hibernate. */
     private volatile long closingUntilNanos;
 
-    public ReplicaQueues(Replica replica, ReplicaSubjects subjects, QueueResources resources) {
+    public ReplicaQueues(Replica replica, ReplicaSubjects subjects, ReplicaStream stream, QueueResources resources) {
         super(replica);
+        this.stream = stream;
         this.subjects = subjects;
         coordinator = new QueueCoordinator(this, resources);
         executor = resources.executor();
@@ -122,6 +127,15 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
                 : replica().activate();
     }
 
+    /** @throws Refusal if the group is unknown */
+    public StreamProgress streamProgress(long groupId) {
+        QueuePolicy policy = policies.of(groupId);
+        if (policy == null) {
+            throw Dispatcher.noSuchGroup();
+        }
+        return new StreamProgress(this, stream, groupId, policy);
+    }
+
     /** The snapshots of which the partition has a state. Does not activate it. */
     public List<Long> snapshotIds() {
         return replica().ask(QueueTable.TYPE, open -> open.snapshots().ids(), SnapshotStates::ids);
@@ -192,7 +206,23 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     }
 
     @Override
-    public Finder finder(String topic, GroupFilter filter) {
+    public boolean isRemoved(long offset) {
+        return stream.isStream() && !stream.search(search -> search.has(offset));
+    }
+
+    @Override
+    public Finder finder(QueuePolicy policy) {
+        if (policy.consumer() == null) {
+            return finderInLog(policy.topic(), policy.filter());
+        }
+        StreamFilter filter = policy.streamFilter();
+        return (from, until, max) -> {
+            StreamSearch.Step found = stream.search(search -> search.find(filter, from, until, max));
+            return new MatchingOffsets(from, found.next(), found.offsets());
+        };
+    }
+
+    private Finder finderInLog(String topic, GroupFilter filter) {
         SubjectSelection selection = filter.subjects().isEmpty()
                 ? null
                 : new SubjectSelection(

@@ -39,14 +39,13 @@ public final class SelectiveGroups {
         if (policy == null || !policy.isSelective()) {
             return null;
         }
+        MatchSearch known = searches.get(groupId);
+        if (known != null && !known.filter.equals(policy.filter()) && searches.remove(groupId, known)) {
+            known.close();
+        }
         return searches.computeIfAbsent(
                 groupId,
-                id -> new MatchSearch(
-                        partition,
-                        partition.finder(policy.topic(), policy.filter()),
-                        () -> cursor(groupId, policy),
-                        resources,
-                        coordinator::wake));
+                id -> new MatchSearch(partition, policy, () -> cursor(groupId, policy), resources, coordinator::wake));
     }
 
     MatchingOffsets matches(long groupId, @Nullable QueuePolicy policy) {

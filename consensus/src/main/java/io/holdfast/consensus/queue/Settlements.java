@@ -163,6 +163,7 @@ final class Settlements {
                 && next.getLeaseId() == before.getLeaseId()
                 && next.getOutcome() == before.getOutcome()
                 && next.getDelay().equals(before.getDelay())
+                && next.getCumulative() == before.getCumulative()
                 && next.getUnseen() == before.getUnseen()
                 && next.getEvenIfExpired() == before.getEvenIfExpired()
                 && next.hasDelay() == before.hasDelay()
@@ -178,7 +179,11 @@ final class Settlements {
             @Nullable TransactionStamp transaction) {
         String reason = settlement.getReason();
         QueueSettle.Builder settle = QueueSettle.newBuilder()
-                .setRange(range)
+                .setRange(
+                        settlement.getCumulative()
+                                ? range.toBuilder().clearFrom().build()
+                                : range)
+                .setByOffset(settlement.getByOffset())
                 .setLeaseId(settlement.getLeaseId())
                 .setOutcome(settlement.getOutcome())
                 .setUnseen(settlement.getUnseen())

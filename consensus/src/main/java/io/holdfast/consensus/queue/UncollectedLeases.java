@@ -99,7 +99,16 @@ final class UncollectedLeases {
                     return read;
                 }
                 read.add(new LeasedRecord(
-                        offset, found.appendMs(), found.record(), lease.id, lease.grant.leaseMs, 1, 0, false, false));
+                        offset,
+                        found.appendMs(),
+                        found.record(),
+                        lease.id,
+                        lease.grant.leaseMs,
+                        1,
+                        0,
+                        false,
+                        false,
+                        0));
             }
         }
         return read;

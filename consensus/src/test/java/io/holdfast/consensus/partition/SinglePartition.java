@@ -96,7 +96,8 @@ public final class SinglePartition implements Closeable {
                                 timer,
                                 100,
                                 MemoryBudget.ofThisHeap().state()),
-                        new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
+                        new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
+                        topicId -> null),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 

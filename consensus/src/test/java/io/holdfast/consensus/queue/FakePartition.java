@@ -281,7 +281,14 @@ final class FakePartition implements QueuePartition {
     }
 
     @Override
-    public Finder finder(String topic, GroupFilter filter) {
+    public boolean isRemoved(long offset) {
+        return false;
+    }
+
+    @Override
+    public Finder finder(QueuePolicy policy) {
+        String topic = policy.topic();
+        GroupFilter filter = policy.filter();
         return (from, until, max) -> {
             long end = Math.min(until, from + searchStep);
             if (from <= damaged && damaged < end) {

@@ -25,7 +25,8 @@ class RecordCacheTest {
     private final List<BatchEntry> entries = new ArrayList<>();
     private final List<Long> reads = new ArrayList<>();
     private long end;
-    private final RecordCache.View records = new RecordCache.View(new RecordCache(MemoryShare.of(8 << 20)), this::read);
+    private final RecordCache.View records =
+            new RecordCache.View(new RecordCache(MemoryShare.of(8 << 20)), this::read, offset -> false);
 
     private void append(ByteBuffer batch) {
         int count = new RecordBatch(batch).offsetCount();

@@ -70,10 +70,16 @@ public final class MirrorTopics {
         TopicDefinition definition = request.getDefinition();
         TopicConfig config = definition.getConfig();
         Limits limits = node.config().limits();
-        TopicSubjects.checkFilters(config.getSubjectsList(), definition.getDeadLetters());
+        TopicSubjects.checkFilters(config, definition.getDeadLetters());
         if (present != null && present.getConfig().getPartitioner() != config.getPartitioner()) {
             throw Refusal.invalid(
                     "delete topic '" + request.getTopic() + "': it has another partitioner than its source");
+        }
+        if (present != null && present.getConfig().hasStream() != config.hasStream()) {
+            throw Refusal.invalid("delete topic '" + request.getTopic() + "': either it or its source is a stream");
+        }
+        if (config.hasStream()) {
+            StreamSettings.checkNew(request.getTopic(), definition.getDeadLetters() || definition.hasEntry());
         }
         CreateTopicCommand placed = present == null
                 ? TopicPlan.plan(

@@ -122,7 +122,10 @@ public final class TopicOperations {
         }
         TopicSettings.checkMessageBytes(image, request.getConfig(), limits);
         List<String> subjects = request.getConfig().getSubjectsList();
-        TopicSubjects.checkFilters(subjects, request.getDeadLetters());
+        if (request.getConfig().hasStream()) {
+            StreamSettings.checkNew(request.getName(), request.getDeadLetters() || request.hasEntry());
+        }
+        TopicSubjects.checkFilters(request.getConfig(), request.getDeadLetters());
         TopicSubjects.checkAccess(access, context, "CreateTopic", List.of(), subjects);
         CreateTopicCommand command = request.getDeadLetters()
                 ? TopicPlan.forDeadLetters(equal)

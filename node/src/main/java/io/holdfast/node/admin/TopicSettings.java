@@ -33,10 +33,14 @@ public final class TopicSettings {
      */
     static TopicConfig checked(MetadataImage image, TopicConfig config) {
         checkRetention(config);
+        if (config.hasStream()) {
+            StreamSettings.check(config);
+        }
         if (config.getPublishBytesPerSecond() < 0) {
             throw Refusal.invalid("use a publish_bytes_per_second of 0 or more");
         }
-        if (config.hasDedupWindow() && !isWithin(config.getDedupWindow(), 1, DEDUP_SECONDS_MAX)) {
+        if (config.hasDedupWindow()
+                && !isWithin(config.getDedupWindow(), config.hasStream() ? 0 : 1, DEDUP_SECONDS_MAX)) {
             throw Refusal.invalid("use a dedup window of 1 s to 7 days");
         }
         if (config.hasCompaction()) {

@@ -8,16 +8,21 @@ import io.holdfast.node.request.SubjectNames;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.TopicConfig;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /** Checks which subject filters a topic can list, and who may add them. Each check throws a {@link Refusal}. */
 final class TopicSubjects {
+    /** The buckets and the advisories of JetStream. */
+    private static final List<String> STREAM_PREFIXES = List.of("$KV.", "$O.", "$JS.EVENT.");
+
     private TopicSubjects() {}
 
     /** Does not look at other topics; see {@link io.holdfast.consensus.metadata.SubjectClaims}. */
-    static void checkFilters(List<String> texts, boolean holdsDeadLetters) {
+    static void checkFilters(TopicConfig config, boolean holdsDeadLetters) {
+        List<String> texts = config.getSubjectsList();
         if (holdsDeadLetters && !texts.isEmpty()) {
             throw Refusal.invalid("list the subjects in another topic: this one holds dead letters");
         }
@@ -28,7 +33,8 @@ final class TopicSubjects {
                 throw Refusal.invalid("begin each filter of a topic with a name, such as orders.>: '" + filter
                         + "' begins with a wildcard");
             }
-            if (head.get(0).equals(Subject.INBOX) || head.get(0).startsWith("$")) {
+            boolean isOfStream = config.hasStream() && STREAM_PREFIXES.stream().anyMatch(filter.toString()::startsWith);
+            if (head.get(0).equals(Subject.INBOX) || (head.get(0).startsWith("$") && !isOfStream)) {
                 throw Refusal.invalid("choose another filter than '" + filter
                         + "': no topic stores subjects whose first token is " + Subject.INBOX + " or begins with $");
             }

@@ -128,7 +128,8 @@ final class TopicUpdates {
                     + "' would be in two partitions");
         }
         List<String> subjects = wanted.getSubjectsList();
-        TopicSubjects.checkFilters(subjects, topic.getDeadLettersOf() != 0);
+        StreamSettings.checkChange(topic.getConfig(), wanted);
+        TopicSubjects.checkFilters(wanted, topic.getDeadLettersOf() != 0);
         TopicSubjects.checkAccess(
                 access, context, "UpdateTopic", topic.getConfig().getSubjectsList(), subjects);
         SubjectClaims.check(image, topic.getName(), subjects);

@@ -132,6 +132,10 @@ final class MirrorWrites {
         if (node.state().image().holds().keepRecords()) {
             throw BackupHolds.refusal();
         }
+        if (node.state().topic(request.getPartition().getTopic()).getConfig().hasStream()) {
+            throw Refusal.invalid(
+                    "delete the stream here, so that it is copied anew: its diverged records can have displaced others");
+        }
         MirrorDiscard discard = MirrorDiscard.newBuilder()
                 .setEpoch(request.getEpoch())
                 .setFromOffset(request.getFromOffset())

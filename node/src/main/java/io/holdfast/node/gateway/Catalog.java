@@ -4,17 +4,21 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.SystemTopics;
+import io.holdfast.node.queue.QueueGroupOperations;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.QueueGroup;
 import io.holdfast.v1.ResourceType;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -103,6 +107,43 @@ public final class Catalog {
         return EnumSet.complementOf(EnumSet.of(Action.ACTION_UNSPECIFIED, Action.UNRECOGNIZED)).stream()
                 .filter(action -> access.may(context.principal(), new Need(action, type, name)))
                 .collect(Collectors.toSet());
+    }
+
+    // ---- queue groups
+
+    /** Null if there is no such group, or the caller may not see it. */
+    public @Nullable QueueGroup findGroup(RequestContext context, String topic, String name) {
+        GroupRow row = state.image().groups().get(topic, name);
+        return row != null && access.maySeeGroup(context.principal(), topic, name)
+                ? QueueGroupOperations.toApi(row)
+                : null;
+    }
+
+    /** The groups of a topic that the caller may see. */
+    public List<QueueGroup> groups(RequestContext context, String topic) {
+        return visible(context, state.image().groups().of(topic));
+    }
+
+    /** Those that deliver to the subscribers of a subject. */
+    public List<QueueGroup> groupsDeliveringTo(RequestContext context, String subject) {
+        return visible(context, state.image().groups().byDeliverSubject().get(subject));
+    }
+
+    /** The subjects of all such groups. Not for responses. */
+    public Set<String> deliverSubjects() {
+        return state.image().groups().byDeliverSubject().keySet();
+    }
+
+    /** Is another object after each change of any queue group. */
+    public Object groupsVersion() {
+        return state.image().groups();
+    }
+
+    private List<QueueGroup> visible(RequestContext context, Collection<GroupRow> groups) {
+        return groups.stream()
+                .filter(row -> access.maySeeGroup(context.principal(), row.getTopic(), row.getName()))
+                .map(QueueGroupOperations::toApi)
+                .toList();
     }
 
     // ---- the cluster

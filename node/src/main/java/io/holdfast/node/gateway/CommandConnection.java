@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.request.RequestContext;
@@ -18,10 +19,13 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,6 +151,39 @@ public final class CommandConnection {
     /** The context of a call that begins now. Any thread. */
     public RequestContext context() {
         return socket.context(login.caller());
+    }
+
+    /**
+     * Makes calls whose results go to the client, when it has read enough of the earlier deliveries. Their memory counts until the socket
+     * has taken them.
+     *
+     * @param calls runs on the event loop, as does {@code deliver}
+     * @param deliver passes the result to {@link OutgoingBytes#delivery}
+     * @return completes on the event loop
+     */
+    public <T> CompletableFuture<Void> deliverResult(
+            Function<RequestContext, CompletableFuture<T>> calls, ToLongFunction<T> bytes, Consumer<T> deliver) {
+        PendingResponse memory = socket.newResponse();
+        CompletableFuture<Void> room = output.whenRoom();
+        return (room.isDone() ? room : room.thenRunAsync(() -> {}, loop()))
+                .thenCompose(ok -> calls.apply(memory.reserving(context())))
+                .handleAsync(
+                        (result, failure) -> {
+                            long size = 0;
+                            try {
+                                if (failure != null) {
+                                    throw new CompletionException(FutureFailures.of(failure));
+                                }
+                                long needed = bytes.applyAsLong(result);
+                                memory.checkFits(needed);
+                                size = needed;
+                                deliver.accept(result);
+                                return null;
+                            } finally {
+                                memory.closeAfter(output.whenWritten(), size);
+                            }
+                        },
+                        loop());
     }
 
     /** For a protocol in which the server speaks first, also before TLS: see {@link ServerGreeting}. Only in {@link Protocol#opened}. */

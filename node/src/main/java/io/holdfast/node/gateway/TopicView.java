@@ -1,6 +1,7 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.LeaderEpochs;
@@ -75,5 +76,13 @@ public final class TopicView {
     /** Null if the partition has taken no keys from another one, or does not exist. */
     public LogFollower.@Nullable Parent parent(int partition) {
         return LogFollower.Parent.of(row, partition);
+    }
+
+    /** The size of this node's replica of a partition; 0 if it has none. */
+    public long bytesHere(int partition) {
+        PartitionReplica replica = state.replica(MetadataImage.group(row, partition));
+        return replica == null || replica.damage() != null || replica.highWatermark() == 0
+                ? 0
+                : replica.log().bytesOnDisk();
     }
 }

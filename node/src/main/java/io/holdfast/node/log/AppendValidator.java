@@ -12,6 +12,7 @@ import io.holdfast.consensus.proposal.BatchAppend.Redriven;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AnyReplica;
@@ -179,11 +180,19 @@ public final class AppendValidator {
 
     /** Deletes the records before an offset from a partition that this node leads. Completes with the new start offset. */
     public CompletableFuture<Long> trim(GroupId group, long beforeOffset) {
-        Mirrors.checkWritable(state.image().topic(group.topicId()));
+        checkMayPurge(state.image().topic(group.topicId()));
         if (state.image().holds().keepRecords()) {
             throw BackupHolds.refusal();
         }
         return leaderReplica(group).commands().trim(beforeOffset);
+    }
+
+    /** @throws Refusal if clients may not delete ranges of the topic's records */
+    public static void checkMayPurge(@Nullable TopicRow topic) {
+        Mirrors.checkWritable(topic);
+        if (topic != null && topic.getConfig().getStream().getDenyPurge()) {
+            throw Refusal.invalid("keep the records: stream '" + topic.getName() + "' denies purges");
+        }
     }
 
     /** The local replica. Fails if it does not lead, the disk is nearly full, or the topic is read-only. */

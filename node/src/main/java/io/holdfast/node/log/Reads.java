@@ -139,14 +139,14 @@ public final class Reads {
                 long nanos = TimeUnit.SECONDS.toNanos(bound.getSeconds()) + bound.getNanos();
                 yield confirmed(replica, replica.barrier(nanos), deadline);
             }
-            default -> linearizable(replica, deadline);
+            default -> linearizable(replica, replica.barrier(), deadline);
         };
     }
 
-    private CompletableFuture<Void> linearizable(PartitionReplica replica, long deadline) {
+    CompletableFuture<Void> linearizable(PartitionReplica replica, CompletableFuture<Void> barrier, long deadline) {
         GroupId group = replica.group().group();
         long end = replica.group().leaderNode() == 0 ? MissingMajority.endOfWait(state, group, deadline) : deadline;
-        return timely(replica.barrier(), end)
+        return timely(barrier, end)
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(MissingMajority.explain(state, group, failure)));
     }
@@ -195,8 +195,7 @@ public final class Reads {
     }
 
     /** Completes on the executor: with true when the offset can be read, or with false after the deadline. */
-    private CompletableFuture<Boolean> readable(
-            PartitionReplica replica, Isolation isolation, long offset, long deadline) {
+    CompletableFuture<Boolean> readable(PartitionReplica replica, Isolation isolation, long offset, long deadline) {
         if (isolation.end(replica) > offset) {
             return CompletableFuture.completedFuture(true);
         }
@@ -222,6 +221,13 @@ public final class Reads {
                 executor.execute(() -> result.complete(true));
             }
         });
+        result.thenRun(
+                () -> { // the caller can end the wait
+                    if (done.compareAndSet(false, true)) {
+                        timeout.cancel(false);
+                        stopWaiting[0].run();
+                    }
+                });
         return result;
     }
 

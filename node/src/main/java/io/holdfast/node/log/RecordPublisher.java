@@ -23,6 +23,7 @@ import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.Compression;
+import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
@@ -82,6 +83,9 @@ public final class RecordPublisher {
             throw Refusal.invalid("send at least one record");
         }
         TopicRow topic = node.state().topic(request.getTopic(), request.getTopicId());
+        if (request.hasExpectedSubjectOffset()) {
+            return publish(context, withConditionHeader(topic, request));
+        }
         if (request.hasPartition()) {
             return publishTo(context, group(request), request);
         }
@@ -90,6 +94,19 @@ public final class RecordPublisher {
                     "set the partition: a sequence, expected offset or keys version applies to one partition");
         }
         return publishByKey(context, topic, request, context.deadlineNanos());
+    }
+
+    private static PublishRequest withConditionHeader(TopicRow topic, PublishRequest request) {
+        StreamReads.partitionOf(topic);
+        if (request.getRecordsCount() > 1 || request.getExpectedSubjectOffset() < -1) {
+            throw Refusal.invalid("send one record with an expected_subject_offset of -1 or more");
+        }
+        PublishRequest.Builder changed = request.toBuilder().clearExpectedSubjectOffset();
+        changed.getRecordsBuilder(0)
+                .addHeadersBuilder(0)
+                .setName(HeaderNames.EXPECTED_SUBJECT_OFFSET)
+                .setValue(ByteString.copyFromUtf8(Long.toString(request.getExpectedSubjectOffset())));
+        return changed.build();
     }
 
     private CompletableFuture<PublishResponse> publishByKey(

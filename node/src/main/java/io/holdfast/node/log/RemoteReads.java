@@ -9,6 +9,8 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.response.MemoryGrant;
+import io.holdfast.v1.FindRecordsRequest;
+import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc.LogServiceFutureStub;
 import io.holdfast.v1.ReadLastValuesRequest;
@@ -16,8 +18,11 @@ import io.holdfast.v1.ReadLastValuesResponse;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
+import io.holdfast.v1.StreamServiceGrpc;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Reads from another node, no more than this node has reserved memory for. Any thread. */
 final class RemoteReads {
@@ -65,10 +70,35 @@ final class RemoteReads {
 
     private static <R> CompletableFuture<R> call(
             Channel to, MemoryGrant grant, Function<LogServiceFutureStub, ListenableFuture<R>> call) {
-        return GrpcFutures.future(call.apply(LogServiceGrpc.newFutureStub(Forwarder.within(grant, to))))
-                .exceptionallyCompose(failure -> {
-                    Refusal refusal = Errors.refusal(failure);
-                    return CompletableFuture.failedFuture(AcquireTerms.neededBytes(refusal) > 0 ? refusal : failure);
-                });
+        return answer(call.apply(LogServiceGrpc.newFutureStub(Forwarder.within(grant, to))));
+    }
+
+    private static <R> CompletableFuture<R> answer(ListenableFuture<R> call) {
+        return GrpcFutures.future(call).exceptionallyCompose(failure -> {
+            Refusal refusal = Errors.refusal(failure);
+            return CompletableFuture.failedFuture(AcquireTerms.neededBytes(refusal) > 0 ? refusal : failure);
+        });
+    }
+
+    /** Waits as {@link #read} does. */
+    static ListenableFuture<FindRecordsResponse> find(
+            RequestContext context, Channel to, FindRecordsRequest request, int bytesMax) {
+        BiFunction<MemoryGrant, FindRecordsRequest, CompletableFuture<FindRecordsResponse>> call =
+                (grant, asked) -> answer(StreamServiceGrpc.newFutureStub(Forwarder.within(grant, to))
+                        .findRecords(asked));
+        Supplier<CompletableFuture<FindRecordsResponse>> now = () -> context.withMemory(
+                bytesMax,
+                grant -> call.apply(grant, request.toBuilder().clearWait().build())
+                        .thenApply(page -> {
+                            StreamReads.keep(grant, page);
+                            return page;
+                        }));
+        return GrpcFutures.listenable(now.get()
+                .thenCompose(first -> first.getRecordsCount() > 0 || !request.hasWait()
+                        ? CompletableFuture.completedFuture(first)
+                        : call.apply(MemoryGrant.upTo(1), request)
+                                .exceptionallyCompose(failure -> AcquireTerms.neededBytes(failure) > 0
+                                        ? now.get()
+                                        : CompletableFuture.failedFuture(failure))));
     }
 }

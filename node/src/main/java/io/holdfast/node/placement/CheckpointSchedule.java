@@ -14,10 +14,17 @@ final class CheckpointSchedule {
 
     static final int PER_ROUND_MIN = 8;
 
+    /** The heap for the changed rows of all streams. One that takes more than its share is due. */
+    static final long CHANGED_BYTES_MAX = 8 << 20;
+
+    private static final int SHARES_MAX = 128;
+
     private final long intervalMs;
     private final Map<GroupId, Last> lasts = new HashMap<>();
     private long roundAtMs;
     private long left;
+    private int changing;
+    private long changedShare = CHANGED_BYTES_MAX;
 
     private record Last(long atMs, long bytesWritten) {}
 
@@ -29,6 +36,8 @@ final class CheckpointSchedule {
     void beginRound(long nowMs) {
         left = Math.max(PER_ROUND_MIN, 2 * lasts.size() * (nowMs - roundAtMs) / Math.max(1, intervalMs));
         roundAtMs = nowMs;
+        changedShare = CHANGED_BYTES_MAX / Math.max(1, Math.min(changing, SHARES_MAX));
+        changing = 0;
     }
 
     /** Whether the replica must take a checkpoint now. If so, its next interval begins. */
@@ -40,6 +49,12 @@ final class CheckpointSchedule {
             lasts.put(group, new Last(nowMs, bytesWritten));
         }
         return isDue;
+    }
+
+    /** Whether a replica must take a checkpoint now, because the rows that wait for one take so much heap. Ask once in each round. */
+    boolean holdsTooMuch(long changedBytes) {
+        changing += changedBytes > CHANGED_BYTES_MAX / SHARES_MAX ? 1 : 0;
+        return changedBytes > changedShare;
     }
 
     void forget(GroupId group) {

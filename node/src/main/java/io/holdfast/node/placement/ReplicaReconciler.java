@@ -315,6 +315,8 @@ public final class ReplicaReconciler implements Closeable {
                             config.producers().namedIdleExpiry().toMillis(),
                             config.producers().perPartitionMax());
             replica.group().checkpoint();
+        } else if (checkpoints.holdsTooMuch(replica.stream().changedBytes())) {
+            replica.group().checkpoint();
         }
     }
 

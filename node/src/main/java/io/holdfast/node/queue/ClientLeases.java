@@ -34,8 +34,8 @@ final class ClientLeases implements HeldRecords {
     private final MemoryShare memory;
     private final LongSupplier nanoTime;
     private final SampledCount settled = new SampledCount();
-    /** Oldest first. */
-    private final Map<ByteString, Lease> leases = new LinkedHashMap<>();
+    /** By token or by offset, oldest first. */
+    private final Map<Object, Lease> leases = new LinkedHashMap<>();
 
     private @Nullable IntConsumer onEnded;
     private long searchedNanos;
@@ -56,8 +56,8 @@ final class ClientLeases implements HeldRecords {
         onEnded = listener;
     }
 
-    /** @param mark what the client's tokens have before those of the response */
-    synchronized void add(PollResponse response, ByteString mark) {
+    /** @param mark what the client's tokens have before those of the response; null if it settles by offsets */
+    synchronized void add(PollResponse response, @Nullable ByteString mark) {
         boolean isKept = !isUnlisted && (onEnded != null || memory.used() < memory.bytesMax() / 4);
         long nowNanos = nanoTime.getAsLong();
         long nowMs = WallClock.millis();
@@ -71,7 +71,8 @@ final class ClientLeases implements HeldRecords {
                         one.getRecord().getPartition(),
                         one.getRecord().getOffset());
                 leases.put(
-                        mark.concat(one.getLeaseToken()), new Lease(place, one.getSerializedSize(), nowMs, endNanos));
+                        mark == null ? place.offset() : mark.concat(one.getLeaseToken()),
+                        new Lease(place, one.getSerializedSize(), nowMs, endNanos));
             } else if (endNanos - incompleteUntilNanos > 0) {
                 incompleteUntilNanos = endNanos;
             }
@@ -83,15 +84,21 @@ final class ClientLeases implements HeldRecords {
     synchronized void settled(List<Settlement> settlements, Duration leaseOfGroup) {
         long nowNanos = nanoTime.getAsLong();
         int before = leases.size();
+        long acceptedThrough = -1;
         for (Settlement one : settlements) {
+            Object key = one.hasOffset() ? one.getOffset() : one.getLeaseToken();
+            acceptedThrough = one.getCumulative() ? Math.max(acceptedThrough, one.getOffset()) : acceptedThrough;
             if (one.getOutcome() == Outcome.OUTCOME_EXTEND) {
                 long endNanos = nowNanos + Durations.toNanos(one.hasDelay() ? one.getDelay() : leaseOfGroup);
                 leases.computeIfPresent(
-                        one.getLeaseToken(),
-                        (token, lease) -> new Lease(lease.place, lease.bytes, lease.sinceMs, endNanos));
+                        key, (token, lease) -> new Lease(lease.place, lease.bytes, lease.sinceMs, endNanos));
             } else {
-                ended(leases.remove(one.getLeaseToken()));
+                ended(leases.remove(key));
             }
+        }
+        if (acceptedThrough >= 0) {
+            long last = acceptedThrough;
+            leases.keySet().removeIf(key -> key instanceof Long offset && offset <= last);
         }
         settled.add(before - leases.size());
         memory.release((long) LEASE_BYTES * (before - leases.size()));
@@ -123,7 +130,9 @@ final class ClientLeases implements HeldRecords {
     /** The deliveries, with nothing but their tokens. */
     synchronized List<Delivery> tokens() {
         return leases.keySet().stream()
-                .map(token -> Delivery.newBuilder().setLeaseToken(token).build())
+                .filter(ByteString.class::isInstance)
+                .map(token ->
+                        Delivery.newBuilder().setLeaseToken((ByteString) token).build())
                 .toList();
     }
 

@@ -5,6 +5,8 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.filter.HeaderFilter;
 import io.holdfast.consensus.queue.QueuePolicy;
+import io.holdfast.node.admin.StreamSettings;
+import io.holdfast.node.admin.TopicSettings;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.SubjectNames;
@@ -13,6 +15,7 @@ import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
 import io.holdfast.v1.Start;
+import io.holdfast.v1.StreamConsumerConfig;
 import java.util.regex.Pattern;
 
 /** Validates the names and settings of queue groups, and fills in defaults. */
@@ -27,6 +30,7 @@ public final class GroupConfigs {
     private static final int FAILURES_MAX_DEFAULT = 10;
 
     private static final int FAILURES_MAX_MAX = 1000;
+    private static final int EXPIRY_DELAYS_MAX = 100;
     private static final int IN_FLIGHT_MAX_DEFAULT = 10_000;
     public static final int IN_FLIGHT_MAX_MAX = 100_000;
 
@@ -64,7 +68,10 @@ public final class GroupConfigs {
                 LEASE_TOTAL_MS_MAX));
         completeRetryDelays(config, full);
         full.setFailuresMax(number(
-                "failures_max", config.getFailuresMax(), FAILURES_MAX_DEFAULT, failuresMaxMax(config.getPriority())));
+                "failures_max",
+                config.getFailuresMax(),
+                FAILURES_MAX_DEFAULT,
+                config.hasStreamConsumer() ? Integer.MAX_VALUE : failuresMaxMax(config.getPriority())));
         full.setInFlightMax(number("in_flight_max", config.getInFlightMax(), IN_FLIGHT_MAX_DEFAULT, IN_FLIGHT_MAX_MAX));
         full.setMemberInFlightMax(number("member_in_flight_max", config.getMemberInFlightMax(), 0, IN_FLIGHT_MAX_MAX));
         if (config.getOrder() == QueueOrder.UNRECOGNIZED) {
@@ -75,12 +82,32 @@ public final class GroupConfigs {
         }
         SubjectNames.filters(config.getSubjectsList());
         HeaderFilter.parse(config.getFilter());
+        if (config.hasStreamConsumer()) {
+            completeStreamConsumer(full);
+        }
         BacklogConfigs.complete(full);
         if (config.hasPush()) {
             full.setPush(PushConfigs.complete(config.getPush()));
         }
         full.setPriority(priority(full.getPriority(), full.getOrder()));
         return full.build();
+    }
+
+    /** Such a group always has subjects, so that they can change. */
+    private static void completeStreamConsumer(QueueConfig.Builder full) {
+        StreamConsumerConfig consumer = full.getStreamConsumer();
+        if (!full.getFilter().isEmpty()
+                || QueuePolicy.keepsOrder(full.getOrder())
+                || full.getPriorityValue() > QueuePriority.QUEUE_PRIORITY_IGNORED_VALUE) {
+            throw Refusal.invalid("use another group for a filter, an order or priorities: a stream_consumer has none");
+        }
+        number("the number of expiry_delays", consumer.getExpiryDelaysCount(), 0, EXPIRY_DELAYS_MAX);
+        consumer.getExpiryDelaysList().forEach(delay -> Bounds.millis("expiry_delays", delay, 0, RETRY_DELAY_MS_MAX));
+        Bounds.millis("idle_max", consumer.getIdleMax(), 0, 1000 * TopicSettings.SECONDS_MAX);
+        StreamSettings.checkJson(consumer.getJetstreamJsonBytes());
+        if (full.getSubjectsCount() == 0) {
+            full.addSubjects(">");
+        }
     }
 
     /** The delay doubles with each failure up to its maximum, so a maximum below it would silently replace it. */

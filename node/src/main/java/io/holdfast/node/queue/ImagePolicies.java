@@ -8,14 +8,22 @@ import io.holdfast.consensus.queue.HeldKeys;
 import io.holdfast.consensus.queue.QueuePolicies;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.v1.QueueGroup;
 import org.jspecify.annotations.Nullable;
 
 /** The policies of queue groups, from this node's current metadata. Any thread. */
 public final class ImagePolicies implements QueuePolicies {
     private final ClusterState state;
     private final ParentGates gates;
+    private volatile GivenUp listener = (group, offset, failures) -> {};
+
+    /** Learns of a record that has failed too often in the consumer of a stream. It must not block. */
+    public interface GivenUp {
+        void accept(QueueGroup group, long offset, int failures);
+    }
 
     public ImagePolicies(ClusterState state, ParentGates gates) {
         this.state = state;
@@ -61,5 +69,19 @@ public final class ImagePolicies implements QueuePolicies {
         return groupId < image.groups().nextId()
                 && image.groups().get(groupId) == null
                 && image.draining().get(groupId) == null;
+    }
+
+    public void onGivenUp(GivenUp only) {
+        listener = only;
+    }
+
+    @Override
+    public void gaveUp(long groupId, GrantedRange records) {
+        GroupRow group = state.image().groups().get(groupId);
+        for (long offset = records.getRange().getFrom();
+                group != null && offset < records.getRange().getTo();
+                offset++) {
+            listener.accept(QueueGroupOperations.toApi(group), offset, records.getFailed());
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.LeaseToken;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Outcome;
 import io.holdfast.v1.Settlement;
 
 /**
@@ -35,7 +36,9 @@ final class LeaseTokens {
 
     /** @throws Refusal if the token does not belong to this group */
     LeaseSettlement read(GroupRow group, Settlement settlement) {
-        LeaseToken token = parse(WindowNotices.unmarked(settlement.getLeaseToken()));
+        LeaseToken token = settlement.hasOffset()
+                ? ofOffset(group, settlement)
+                : parse(WindowNotices.unmarked(settlement.getLeaseToken()));
         if (token.getCluster() != cluster) {
             throw Refusal.invalid(
                     "settle the record in the cluster that delivered it: the lease_token belongs to another cluster");
@@ -52,11 +55,29 @@ final class LeaseTokens {
                 .setOffset(token.getOffset())
                 .setLeaseId(token.getLeaseId())
                 .setOutcome(settlement.getOutcome())
+                .setByOffset(settlement.hasOffset())
+                .setCumulative(settlement.hasOffset() && settlement.getCumulative())
                 .setReason(settlement.getReason());
         if (settlement.hasDelay()) {
             read.setDelay(settlement.getDelay());
         }
         return read.build();
+    }
+
+    private LeaseToken ofOffset(GroupRow group, Settlement settlement) {
+        if (!group.getConfig().hasStreamConsumer()) {
+            throw Refusal.invalid("settle with the lease_token: the group is no stream_consumer");
+        }
+        if (settlement.getOffset() < 0
+                || settlement.getOffset() == Long.MAX_VALUE
+                || (settlement.getCumulative() && settlement.getOutcome() != Outcome.OUTCOME_ACCEPT)) {
+            throw Refusal.invalid("name the offset of a delivery, and set cumulative only to accept");
+        }
+        return LeaseToken.newBuilder()
+                .setCluster(cluster)
+                .setGroupId(group.getGroupId())
+                .setOffset(settlement.getOffset())
+                .build();
     }
 
     private static LeaseToken parse(ByteString bytes) {

@@ -18,6 +18,7 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.StoredRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -64,6 +65,7 @@ final class LocalLeases {
      */
     CompletableFuture<AcquireResponse> acquire(AcquireRequest request) {
         GroupRow group = queues.group(request.getGroupId());
+        queues.idle.used(group);
         int atOnce = partitionsAtOnce(request.getPartitionsCount(), request.getRecordsMax());
         CompletableFuture<AcquireResponse> result = new CompletableFuture<>();
         int first = turns.getAndAdd(Math.floorMod(group.getGroupId(), turns.length()), atOnce);
@@ -129,7 +131,7 @@ final class LocalLeases {
                                 .setError(Errors.item(failure)));
                     } else if (!records.isEmpty()) {
                         metrics.acquired(records.size(), System.nanoTime() - started);
-                        records.forEach(record -> part.addDeliveries(delivery(group, partition, record)));
+                        part.addAllDeliveries(deliveries(group, partition, records));
                     }
                     return part;
                 });
@@ -141,8 +143,29 @@ final class LocalLeases {
         return effectiveMs < CREDIT_LEASE_MS_MIN ? null : settlements.credit(group, partition, records);
     }
 
-    private Delivery delivery(GroupRow group, int partition, LeasedRecord leased) {
+    private List<Delivery> deliveries(GroupRow group, int partition, List<LeasedRecord> leased) {
+        boolean counts = group.getConfig().hasStreamConsumer() && !leased.isEmpty();
+        long pending = counts ? pending(group) : 0;
+        Delivery[] deliveries = new Delivery[leased.size()];
+        for (int i = deliveries.length - 1; i >= 0; i--) {
+            deliveries[i] = delivery(group, partition, leased.get(i), pending);
+            pending += counts && leased.get(i).failed() == 0 ? 1 : 0;
+        }
+        return Arrays.asList(deliveries);
+    }
+
+    private long pending(GroupRow group) {
+        try {
+            return queues.streamProgress(group).pending();
+        } catch (Refusal deletedMeanwhile) {
+            return 0;
+        }
+    }
+
+    private Delivery delivery(GroupRow group, int partition, LeasedRecord leased, long pending) {
         return Delivery.newBuilder()
+                .setNumber(leased.number())
+                .setPending(pending)
                 .setRecord(StoredRecord.newBuilder()
                         .setPartition(partition)
                         .setOffset(leased.offset())
@@ -162,6 +185,7 @@ final class LocalLeases {
     CompletableFuture<AwaitResponse> await(AwaitRequest request) {
         GroupRow group = queues.group(request.getGroupId());
         CompletableFuture<AwaitResponse> result = new CompletableFuture<>();
+        queues.idle.waits(group, result);
         List<CompletableFuture<List<LeasedRecord>>> waits = new ArrayList<>();
         ScheduledFuture<?> timeout = timer.schedule(
                 () -> result.complete(AwaitResponse.getDefaultInstance()), request.getWaitMs(), TimeUnit.MILLISECONDS);
@@ -189,7 +213,7 @@ final class LocalLeases {
                             .setError(Errors.item(failure)));
                 } else {
                     answer.setReady(true);
-                    leased.forEach(record -> answer.addDeliveries(delivery(group, partition, record)));
+                    answer.addAllDeliveries(deliveries(group, partition, leased));
                 }
                 if (!result.complete(answer.build()) && failure == null && !leased.isEmpty()) {
                     release(group, partition, leased);

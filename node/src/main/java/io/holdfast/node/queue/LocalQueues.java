@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend.Redriven;
 import io.holdfast.consensus.queue.ReplicaQueues;
+import io.holdfast.consensus.queue.StreamProgress;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.LeaseSettlement;
@@ -48,6 +49,7 @@ import java.util.function.Function;
  * thread; every failure is a {@link Refusal}.
  */
 public final class LocalQueues {
+    final IdleQueueGroups idle;
     private final ClusterState state;
     private final AppendValidator appends;
     private final TransactionGate transactions;
@@ -57,6 +59,7 @@ public final class LocalQueues {
 
     LocalQueues(
             ClusterState state,
+            IdleQueueGroups idle,
             AppendValidator appends,
             TransactionGate transactions,
             SplitPartitions split,
@@ -64,6 +67,7 @@ public final class LocalQueues {
             Executor executor) {
         this.executor = executor;
         this.state = state;
+        this.idle = idle;
         this.appends = appends;
         this.transactions = transactions;
         this.split = split;
@@ -78,6 +82,7 @@ public final class LocalQueues {
     /** Settles records. Completes with one result per settlement, in order. */
     public CompletableFuture<List<SettleResult>> settle(RequestContext context, SettlePartitionRequest request) {
         GroupRow group = group(request.getGroupId());
+        idle.used(group);
         long started = System.nanoTime();
         return onLeader(
                         group,
@@ -332,5 +337,10 @@ public final class LocalQueues {
 
     GroupRow group(long groupId) {
         return state.queueGroup(groupId);
+    }
+
+    /** Of a group of a stream. The replica need not lead any more. */
+    StreamProgress streamProgress(GroupRow group) {
+        return state.requireReplica(state.group(group, 0)).queues().streamProgress(group.getGroupId());
     }
 }

@@ -23,12 +23,14 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ExchangeAccess;
+import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.UpdateMask;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueConfig;
@@ -185,6 +187,14 @@ final class QueueGroupDirectory {
             changed.clearOverflow();
         }
         access.check(context, call, ExchangeAccess.toConfigure(topic, name, changed.build()));
+        String subject = after.getStreamConsumer().getDeliverSubject();
+        if (!subject.isEmpty() && !subject.equals(before.getStreamConsumer().getDeliverSubject())) {
+            access.check(
+                    context,
+                    call,
+                    Need.subject(
+                            Action.ACTION_PUBLISH, SubjectNames.subject(subject).toString()));
+        }
         if (after.hasPush()
                 && !after.getPush().getEndpoint().equals(before.getPush().getEndpoint())) {
             PushConfigs.checkAllowed(after.getPush(), pushHosts);
@@ -239,6 +249,9 @@ final class QueueGroupDirectory {
             RequestContext context, UpdateQueueGroupRequest request, GroupRow before) {
         QueueConfig.Builder config = before.getConfig().toBuilder();
         UpdateMask.apply(request.getUpdateMask(), request.getConfig(), config);
+        if (config.hasStreamConsumer() != before.getConfig().hasStreamConsumer()) {
+            throw Refusal.invalid("create another group: only then is it decided whether it is a stream_consumer");
+        }
         checkReach(
                 context, "UpdateQueueGroup", request.getTopic(), request.getName(), before.getConfig(), config.build());
         UpdateGroupCommand.Builder update = UpdateGroupCommand.newBuilder();

@@ -117,7 +117,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
             return poll(context, request, group, until, 0).thenApply(response -> {
                 if (listed != null && listed.held() instanceof ClientLeases leases) {
                     leases.dropExpired();
-                    leases.add(response, ByteString.EMPTY);
+                    leases.add(response, request.getSettlesByOffset() ? null : ByteString.EMPTY);
                 }
                 return response;
             });
@@ -254,9 +254,8 @@ public final class QueueOperations implements ReceiveCall.Queues {
         GroupRow group = groups.get(request.getTopic(), request.getGroup());
         CompletableFuture<SettleResponse> response = settle(context, group, request);
         if (!context.client().callsApi()) {
-            for (ClientConsumer consumer : context.client().consumers().all()) {
-                if (consumer.identity().getTopic().equals(group.getTopic())
-                        && consumer.held() instanceof ClientLeases leases) {
+            for (ClientConsumer consumer : context.client().consumers().of(group.getTopic(), group.getName())) {
+                if (consumer.held() instanceof ClientLeases leases) {
                     leases.settled(
                             request.getSettlementsList(), group.getConfig().getLease());
                 }
@@ -290,6 +289,9 @@ public final class QueueOperations implements ReceiveCall.Queues {
     private void checkTransactional(SettleRequest request) {
         FeatureLevel.require(
                 node.state().image(), 2, "a transaction"); // here, because an older leader would ignore the field
+        if (request.getSettlementsList().stream().anyMatch(Settlement::hasOffset)) {
+            throw Refusal.invalid("settle with lease tokens in a transaction");
+        }
         if (request.getSettlementsList().stream().anyMatch(one -> one.getOutcome() != Outcome.OUTCOME_ACCEPT)) {
             throw Refusal.invalid("send other outcomes without the transaction: it can only accept records");
         }

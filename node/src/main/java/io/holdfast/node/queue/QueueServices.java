@@ -22,6 +22,7 @@ public final class QueueServices implements AutoCloseable {
     private final TemporaryDeadLetterRoute temporaryLetters;
     private final SnapshotServices snapshots;
     private final PushGroups push;
+    private final IdleQueueGroups idle;
 
     public QueueServices(
             NodeContext node,
@@ -34,7 +35,8 @@ public final class QueueServices implements AutoCloseable {
         QueueGroupDirectory groups = new QueueGroupDirectory(node, log::ends);
         LeaseTokens tokens = new LeaseTokens(state.publicClusterId());
         SplitPartitions split = new SplitPartitions(node, log.appends(), gates);
-        local = new LocalQueues(state, log.appends(), transactions, split, metrics, node.executor());
+        idle = new IdleQueueGroups(node, groups);
+        local = new LocalQueues(state, idle, log.appends(), transactions, split, metrics, node.executor());
         SettlementRouter settlements = new SettlementRouter(state, local, tokens, node.forwarder(), node.executor());
         LocalLeases leases = new LocalLeases(local, settlements, tokens, metrics, node.executor(), node.timer());
         LetterTopics letters = new LetterTopics(node, log);
@@ -82,8 +84,13 @@ public final class QueueServices implements AutoCloseable {
         push.close();
         members.stop();
         ticker.close();
+        idle.close();
         sweeps.close();
         drains.close();
         snapshots.close();
+    }
+
+    public IdleQueueGroups idle() {
+        return idle;
     }
 }

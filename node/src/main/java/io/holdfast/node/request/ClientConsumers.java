@@ -128,6 +128,14 @@ public final class ClientConsumers {
         return List.copyOf(all);
     }
 
+    /** Those of one queue group. */
+    public synchronized List<ClientConsumer> of(String topic, String group) {
+        return all.stream()
+                .filter(one -> one.identity().getGroup().equals(group)
+                        && one.identity().getTopic().equals(topic))
+                .toList();
+    }
+
     boolean isIncomplete(long nowMs) {
         return nowMs < incompleteUntilMs;
     }

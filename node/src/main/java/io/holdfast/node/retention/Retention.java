@@ -88,7 +88,7 @@ public final class Retention implements AutoCloseable {
             replica.writes()
                     .limits()
                     .setRate(topic == null ? 0 : topic.getConfig().getPublishBytesPerSecond());
-            if (topic == null) {
+            if (topic == null || topic.getConfig().hasStream()) {
                 replica.writes().limits().setFull(false);
             } else if (state.leads(replica) && (replica.isOpen() || includesHibernated)) {
                 try {

@@ -46,6 +46,7 @@ import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SessionServiceGrpc;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SnapshotServiceGrpc;
+import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.TopicEntry;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -239,6 +240,27 @@ final class AccessTable {
         put(SessionServiceGrpc.getExportSessionsMethod(), cluster(ACTION_DESCRIBE));
         put(SessionServiceGrpc.getDeleteSessionMethod(), cluster(ACTION_ALTER));
         put(SessionServiceGrpc.getRestoreSessionsMethod(), cluster(ACTION_ALTER));
+
+        // The subjects of a stream can be the keys of a bucket.
+        put(
+                StreamServiceGrpc.getDescribeStreamMethod(),
+                one -> List.of(Need.topic(
+                        one.getCountSubjects().isEmpty() ? ACTION_DESCRIBE : ACTION_CONSUME, one.getTopic())));
+        put(StreamServiceGrpc.getFindRecordsMethod(), topic(ACTION_CONSUME, one -> one.getTopic()));
+        put(StreamServiceGrpc.getDeleteRecordMethod(), topic(ACTION_DELETE, one -> one.getTopic()));
+        put(StreamServiceGrpc.getListGapsMethod(), topic(ACTION_DESCRIBE, one -> one.getTopic()));
+        put(
+                StreamServiceGrpc.getCopyGapsMethod(),
+                one -> List.of(
+                        one.getMirrorEpoch() == 0
+                                ? Need.topic(ACTION_ALTER, one.getTopic())
+                                : Need.cluster(ACTION_ALTER)));
+        put(StreamServiceGrpc.getPurgeStreamMethod(), topic(ACTION_DELETE, one -> one.getTopic()));
+        put(
+                StreamServiceGrpc.getDescribeStreamConsumerMethod(),
+                one -> one.getCountsAsUse()
+                        ? member(one.getTopic(), one.getName())
+                        : seeing(one.getTopic(), one.getName()));
 
         put(ScheduleServiceGrpc.getListScheduledMethod(), topic(ACTION_CONSUME, one -> one.getTopic()));
         put(ScheduleServiceGrpc.getCancelScheduledMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));

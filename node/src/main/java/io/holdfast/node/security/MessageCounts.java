@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.node.request.ClientConnection;
 import io.holdfast.node.request.Operation;
 import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.PublishBatchesRequest;
 import io.holdfast.v1.PublishMessagesRequest;
@@ -57,6 +58,9 @@ final class MessageCounts {
         }
         if (response instanceof ReadStreamResponse stream) {
             return delivered(stream.getResponse());
+        }
+        if (response instanceof FindRecordsResponse found) {
+            return found.getRecordsCount();
         }
         if (response instanceof PollResponse poll) {
             return poll.getDeliveriesCount();

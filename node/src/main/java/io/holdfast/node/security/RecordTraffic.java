@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.holdfast.v1.BackupCutServiceGrpc;
 import io.holdfast.v1.DeadLetterServiceGrpc;
+import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.ListDeadLettersResponse;
 import io.holdfast.v1.ListRetainedResponse;
 import io.holdfast.v1.ListScheduledResponse;
@@ -25,6 +26,7 @@ import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RestoreRetainedRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
 import io.holdfast.v1.ScheduleServiceGrpc;
+import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.SubjectMessage;
 import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.SubscribeResponse;
@@ -37,6 +39,7 @@ final class RecordTraffic {
             BackupCutServiceGrpc.getReadHeldMethod(),
             LogServiceGrpc.getReadStreamMethod(),
             LogServiceGrpc.getReadLastValuesMethod(),
+            StreamServiceGrpc.getFindRecordsMethod(),
             SubjectServiceGrpc.getSubscribeMethod(),
             QueueServiceGrpc.getPollMethod(),
             QueueServiceGrpc.getReceiveMethod(),
@@ -83,6 +86,9 @@ final class RecordTraffic {
         }
         if (response instanceof ReadLastValuesResponse page) {
             return page.getRecordsCount() > 0;
+        }
+        if (response instanceof FindRecordsResponse found) {
+            return found.getRecordsCount() > 0;
         }
         if (response instanceof PollResponse poll) {
             return poll.getDeliveriesCount() > 0;

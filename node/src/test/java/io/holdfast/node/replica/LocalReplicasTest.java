@@ -97,7 +97,8 @@ class LocalReplicasTest {
                                 (task, delay) -> {}),
                         new ConsumerGroupResources(
                                 null, timer, 100, MemoryBudget.ofThisHeap().state()),
-                        new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
+                        new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
+                        topicId -> null),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
         replicas = new LocalReplicas(
                 new GroupHosts(raft, new NoSharedEngine(), PartitionEngine.PARTITION_ENGINE_RATIS, false, Map.of()),

@@ -132,7 +132,8 @@ public final class MovingNode implements Closeable {
                                 timer,
                                 100,
                                 MemoryBudget.ofThisHeap().state()),
-                        new ScheduleResources(timer, System::currentTimeMillis, late -> {})),
+                        new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
+                        topicId -> null),
                 new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 

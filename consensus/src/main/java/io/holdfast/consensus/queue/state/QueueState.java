@@ -1,5 +1,6 @@
 package io.holdfast.consensus.queue.state;
 
+import com.google.common.collect.Range;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.SkippedOffsets;
@@ -51,6 +52,7 @@ public final class QueueState {
     private final Failures failures;
     private final FrozenLeases frozen;
     private final Purges purges = new Purges();
+    private @Nullable DeliveryNumbers numbers;
     private boolean isMemoryShort;
 
     QueueState(long groupId, long startOffset, long firstDeadNumber) {
@@ -72,6 +74,10 @@ public final class QueueState {
     }
 
     // ---- commands
+
+    void numberDeliveries() {
+        numbers = new DeliveryNumbers(0, progress.next());
+    }
 
     /** Moves the cursor: the records that it passes become ready or settled. */
     void advance(QueueAdvance advance, long endOfLog) {
@@ -130,6 +136,9 @@ public final class QueueState {
         if (count > 0) {
             leases.created(lease);
             result.setLeaseId(lease);
+            if (numbers != null) {
+                numbers.leased(result);
+            }
         }
     }
 
@@ -167,8 +176,54 @@ public final class QueueState {
         progress.raiseFloor();
     }
 
+    /** Settles records whoever holds them. An accept also settles those that were delivered before, and that nobody holds. */
+    void settleByOffset(QueueSettle settle, long clockMs, AppliedEntry entry, QueueResult.Builder result) {
+        for (StatusRange run :
+                progress.within(settle.getRange().getFrom(), settle.getRange().getTo())) {
+            Status status = run.status();
+            if (status.phase() == RunPhase.RUN_PHASE_LEASED && status.frozenBy() == null) {
+                if (settle.getOutcome() != Outcome.OUTCOME_EXTEND) {
+                    leases.ended(run, settle.getOutcome());
+                }
+                settle(run, settle, clockMs, entry, result);
+            } else if (settle.getOutcome() == Outcome.OUTCOME_ACCEPT
+                    && status.delivered() > 0
+                    && status.frozenBy() == null) {
+                progress.set(run, Status.DONE);
+            }
+        }
+        progress.raiseFloor();
+    }
+
+    /** Settles records that the topic no longer has. Their holders can still accept them. */
+    void removed(long from, long to) {
+        for (StatusRange run : progress.within(from, to)) {
+            if (run.status().phase() != RunPhase.RUN_PHASE_DEAD && run.status().frozenBy() == null) {
+                if (run.status().phase() == RunPhase.RUN_PHASE_LEASED) {
+                    leases.ended(run, Outcome.OUTCOME_ACCEPT);
+                }
+                progress.set(run, Status.DONE);
+            }
+        }
+        progress.raiseFloor();
+    }
+
+    private void reportIfLast(StatusRange failing, int failuresMax, QueueResult.Builder result) {
+        int failed = failing.status().failed() + 1;
+        if (numbers != null && failed >= failuresMax) {
+            result.addGivenUpBuilder()
+                    .setRange(range(failing.from(), failing.to()))
+                    .setFailed(failed);
+        }
+    }
+
     private void settle(
             StatusRange run, QueueSettle settle, long clockMs, AppliedEntry entry, QueueResult.Builder result) {
+        if (numbers != null
+                && settle.getOutcome() == Outcome.OUTCOME_RELEASE
+                && run.status().leaseId() + 1 == leases.nextId()) {
+            numbers.released(run);
+        }
         switch (settle.getOutcome()) {
             case OUTCOME_ACCEPT -> progress.set(run, Status.DONE);
             case OUTCOME_RELEASE ->
@@ -181,6 +236,7 @@ public final class QueueState {
             case OUTCOME_REJECT -> failures.add(run, limit(1, settle), 0, entry, settle.getReason());
             case OUTCOME_RETRY -> {
                 long dueMs = dueMs(clockMs, settle.getDelayMs());
+                reportIfLast(run, settle.getFailuresMax(), result);
                 failures.add(run, limit(settle.getFailuresMax(), settle), dueMs, entry, settle.getReason());
             }
             default -> throw new IllegalArgumentException("no outcome " + settle.getOutcomeValue());
@@ -215,7 +271,7 @@ public final class QueueState {
     }
 
     /** Ends the given leases if they are still live and overdue. */
-    void expire(QueueExpire expire, long clockMs, AppliedEntry entry) {
+    void expire(QueueExpire expire, long clockMs, AppliedEntry entry, QueueResult.Builder result) {
         Failures.Limit limit = Failures.Limit.of(
                 expire.getFailuresMax(),
                 expire.getDiscardDead(),
@@ -227,6 +283,7 @@ public final class QueueState {
                 Status status = run.status();
                 if (status.isLeasedAs(lease.getLeaseId()) && status.leaseEndMs() <= clockMs) {
                     leases.ended(run, Outcome.OUTCOME_UNSPECIFIED);
+                    reportIfLast(run, limit.max(), result);
                     failures.add(run, limit, dueMs(clockMs, lease.getDelayMs()), entry, LEASE_RAN_OUT);
                 }
             }
@@ -392,6 +449,9 @@ public final class QueueState {
         endLeases(Long.MAX_VALUE);
         leases.reopened();
         progress.restart(offset);
+        if (numbers != null) {
+            numbers.restart(offset);
+        }
     }
 
     /** Resets the group to a snapshot, like {@link #seek(long)}. A selective group still gets only what its leader keeps. */
@@ -503,8 +563,18 @@ public final class QueueState {
         return progress.untouched(from, to);
     }
 
+    /** Offsets above {@link #next} that the group passes over. */
+    public List<Range<Long>> gaps() {
+        return List.copyOf(progress.gaps());
+    }
+
     SettledOffsets settled() {
         return SettledOffsets.of(progress);
+    }
+
+    /** Null unless the group consumes a stream. */
+    public @Nullable DeliveryNumbers numbers() {
+        return numbers;
     }
 
     FrozenLeases frozen() {
@@ -533,6 +603,9 @@ public final class QueueState {
         leases.addTo(row);
         dead.addTo(row);
         purges.addTo(row);
+        if (numbers != null) {
+            row.setDeliveries(numbers.last()).setDeliveredUntil(numbers.deliveredUntil());
+        }
         return row.build();
     }
 
@@ -543,6 +616,7 @@ public final class QueueState {
         state.leases.load(row);
         state.dead.load(row);
         state.purges.load(row);
+        state.numbers = row.hasDeliveries() ? new DeliveryNumbers(row.getDeliveries(), row.getDeliveredUntil()) : null;
         return state;
     }
 

@@ -112,7 +112,7 @@ public final class QueueTable implements ReplicatedTable {
             case ADVANCE -> state.advance(operation.getAdvance(), stable);
             case ACQUIRE -> state.acquire(operation.getAcquire(), clockMs, stable, result);
             case SETTLE -> settle(state, operation.getSettle(), entry, result);
-            case EXPIRE -> state.expire(operation.getExpire(), clockMs, entry);
+            case EXPIRE -> state.expire(operation.getExpire(), clockMs, entry, result);
             case DEAD_MOVED -> state.deadMoved(operation.getDeadMoved().getBelowNumber());
             case DEAD_TARGET ->
                 state.deadTarget(
@@ -143,6 +143,9 @@ public final class QueueTable implements ReplicatedTable {
 
     private QueueState opened(long groupId, long start, QueueOpen open) {
         QueueState state = new QueueState(groupId, start, open.getFirstDeadNumber(), open.getSelective());
+        if (open.getNumbersDeliveries()) {
+            state.numberDeliveries();
+        }
         if (lastRecovery > 0) { // lost entries may have opened the group before
             state.skipIds(new Recovery(lastRecovery));
         }
@@ -168,7 +171,9 @@ public final class QueueTable implements ReplicatedTable {
     }
 
     private void settle(QueueState state, QueueSettle settle, AppliedEntry entry, QueueResult.Builder result) {
-        if (!settle.hasTransaction()) {
+        if (settle.getByOffset()) {
+            state.settleByOffset(settle, clockMs, entry, result);
+        } else if (!settle.hasTransaction()) {
             state.settle(settle, clockMs, entry, result);
         } else if (entry.transactions().join(settle.getTransaction())) {
             state.frozen().freeze(settle, result);
@@ -181,6 +186,16 @@ public final class QueueTable implements ReplicatedTable {
     public void recordsAborted(long fromOffset, long untilOffset) {
         states.values().forEach(state -> state.aborted(fromOffset, untilOffset));
         dirty.addAll(states.keySet());
+    }
+
+    /** Settles deleted records that the groups have reached. */
+    public void recordsRemoved(long fromOffset, long untilOffset) {
+        states.forEach((id, state) -> {
+            if (fromOffset < state.next() && untilOffset > state.floor()) {
+                state.removed(fromOffset, untilOffset);
+                dirty.add(id);
+            }
+        });
     }
 
     /** Sets the offsets that the log has skipped. Groups that start or seek pass over them. */

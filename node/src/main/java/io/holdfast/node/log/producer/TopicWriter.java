@@ -202,9 +202,10 @@ final class TopicWriter {
                                 .build());
             } else if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL
                     && mayBeOfOneRecord(error)
+                    && row.getConfig().getStream().getSubjectRecordsMax() == 0
                     && !SubjectHomes.FALLBACK.equals(row.getName())) {
                 // Otherwise each of them would need a call of its own to be refused.
-                // The fallback topic can be full for single subjects.
+                // The fallback topic and streams can be full for single subjects.
                 List<PendingRecord> passedOver =
                         takePassedOver(line, refused.get(0).isScheduled());
                 fail(passedOver, error);
@@ -225,6 +226,7 @@ final class TopicWriter {
                     case ERROR_REASON_INVALID_REQUEST,
                             ERROR_REASON_INVALID_BATCH,
                             ERROR_REASON_RECORD_TOO_LARGE,
+                            ERROR_REASON_EXPECTED_OFFSET_MISMATCH,
                             ERROR_REASON_TOPIC_FULL -> true;
                     default -> false;
                 };

@@ -202,4 +202,10 @@ public final class LiveBus {
     public boolean wantsByName(Subject name) {
         return dispatcher.targets.anyOverlaps(SubjectFilter.of(name), interest -> interest.accepts(Origin.LOG_BY_NAME));
     }
+
+    /** Whether a subscription on any node has exactly this subject. Those beyond the limit of a node's exact interests count only there. */
+    public boolean hasExactSubscriber(Subject subject) {
+        return dispatcher.targets.anyOverlaps(
+                SubjectFilter.of(subject), interest -> interest.filter().isExact());
+    }
 }

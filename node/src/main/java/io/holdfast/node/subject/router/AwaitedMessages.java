@@ -25,6 +25,7 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredAt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of one session whose sender waits for the result. One thread at a time publishes. */
@@ -41,7 +42,7 @@ final class AwaitedMessages {
     private final SessionWrites writes;
     private final SessionStores stores;
 
-    /** @param stored {@code api} as its home would store it */
+    /** @param api the record of a request, which only a due time needs */
     private record Message(Subject subject, @Nullable Subject replyTo, Record api, LogRecord stored) {
         /** A request or its reply. Its caller is present, and waits for the reply, not for an acknowledgement. */
         boolean isOfCall() {
@@ -68,10 +69,24 @@ final class AwaitedMessages {
 
     /** See {@link RouterSession#publishAwaited}. */
     CompletableFuture<MessageResult> publish(RequestContext context, Record record) {
+        return publish(context, () -> parse(UserIdRules.apply(record, context.principal())));
+    }
+
+    CompletableFuture<MessageResult> publish(RequestContext context, Subject subject, LogRecord record) {
+        return publish(
+                context,
+                () -> new Message(
+                        subject,
+                        null,
+                        Record.getDefaultInstance(),
+                        RecordSubjects.with(UserIdRules.apply(record, context::principal), subject, null)));
+    }
+
+    private CompletableFuture<MessageResult> publish(RequestContext context, Supplier<Message> parser) {
         Message message;
         CompletableFuture<Void> ready;
         try {
-            message = parse(UserIdRules.apply(record, context.principal()));
+            message = parser.get();
             ready = ready(context, message);
         } catch (Refusal refusal) {
             return CompletableFuture.completedFuture(refused(refusal));

@@ -14,6 +14,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.security.UserRates;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.SubscriberBacklog;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +95,11 @@ public final class Router implements AutoCloseable {
      */
     public RouterSession open(Supplier<RequestContext> contexts, RouterSession.Listener listener) {
         return new RouterSession(this, contexts, listener);
+    }
+
+    /** See {@link LiveBus#hasExactSubscriber}. */
+    public boolean hasExactSubscriber(Subject subject) {
+        return bus.hasExactSubscriber(subject);
     }
 
     /** See {@link LiveBus#openBacklog}. */

@@ -19,6 +19,7 @@ import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.MessageResult;
 import io.holdfast.v1.Record;
+import io.holdfast.v1.TopicConfig;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +49,9 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         /** The home or a bound queue has refused a message, or has not confirmed it. Any thread, also after the session is closed; must not block. */
         void notStored(Subject subject, Refusal why);
     }
+
+    /** A stream that is the home of a subject. */
+    public record HomeStream(String topic, TopicConfig config) {}
 
     RouterSession(Router router, Supplier<RequestContext> contexts, Listener listener) {
         this.router = router;
@@ -159,6 +163,23 @@ public final class RouterSession implements PausableSender, AutoCloseable {
             CompletableFuture<Void> behind = pauses.ofSubscribers();
             return behind == null ? CompletableFuture.completedFuture(result) : behind.thenApply(over -> result);
         });
+    }
+
+    /** The same for a gateway, which asks {@link #pause()} afterwards. The message has no subject for replies. */
+    public CompletableFuture<MessageResult> publishAwaited(Subject subject, LogRecord record) {
+        CompletableFuture<MessageResult> result = awaited.publish(contexts.get(), subject, record);
+        pauses.forMemory(writes.room());
+        return result;
+    }
+
+    /**
+     * The stream that stores a subject; null if there is none.
+     *
+     * @throws Refusal if the user may not publish to the subject
+     */
+    public @Nullable HomeStream streamOf(Subject subject) {
+        TopicRow home = destinations.of(subject).home();
+        return home != null && home.getConfig().hasStream() ? new HomeStream(home.getName(), home.getConfig()) : null;
     }
 
     /** Whether the subject is an inbox for which the user has no permission. Its messages must be neither stored nor retained. */

@@ -1,0 +1,265 @@
+package io.holdfast.consensus.stream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.ReplicatedTable;
+import io.holdfast.consensus.component.TableType;
+import io.holdfast.internal.v1.BatchHeader;
+import io.holdfast.internal.v1.StreamRefusal;
+import io.holdfast.internal.v1.StreamRow;
+import io.holdfast.internal.v1.StreamRules;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.storage.state.StateTables.Update;
+import io.holdfast.v1.DescribeStreamResponse;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.StreamConfig;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the rules of a stream to its records. It stays empty in other topics. Replicated state; not thread-safe. */
+public final class StreamTable implements ReplicatedTable {
+    public static final TableType<StreamTable> TYPE = new TableType<>(13, StreamTable::new);
+
+    private final StreamIndex index;
+    private final StreamSearch search;
+    private StreamRules rules;
+    private long uncheckedFrom;
+    private ByteString lastId;
+    private long lastAppendMs;
+
+    /** By the current entry. */
+    private LongStream.Builder removed = LongStream.builder();
+
+    private volatile long dueMs;
+    private volatile long changedBytes;
+    private volatile boolean wasFull;
+
+    private StreamTable(ComponentRows rows) throws IOException {
+        byte[] stored = rows.get(rows.headKey());
+        StreamRow head = stored == null ? StreamRow.getDefaultInstance() : StreamRow.parseFrom(stored);
+        index = new StreamIndex(rows, head);
+        search = new StreamSearch(index);
+        rules = head.getRules();
+        uncheckedFrom = head.hasUncheckedFrom() ? head.getUncheckedFrom() : OffsetBitmap.NONE;
+        lastId = head.getLastId();
+        lastAppendMs = head.getLastAppendMs();
+        dueMs = nextRemovalMs();
+    }
+
+    // ---- apply
+
+    /** Begins an entry: takes its rules, and a step to remove what they do not allow. */
+    public void begin(StreamRules next, long nowMs) throws IOException {
+        if (next.hasConfig() && next.getVersion() >= rules.getVersion()) {
+            if (next.getConfig().getSubjectRecordsMax() != config().getSubjectRecordsMax()) {
+                uncheckedFrom = next.getConfig().getSubjectRecordsMax() == 0 ? OffsetBitmap.NONE : index.first();
+            }
+            rules = next;
+        }
+        for (int i = 0; i < StreamSearch.STEP_RECORDS && uncheckedFrom != OffsetBitmap.NONE; i++) {
+            if (index.present.has(uncheckedFrom)
+                    && index.subjects.count(search.subjectAt(uncheckedFrom)) > config().getSubjectRecordsMax()) {
+                remove(uncheckedFrom);
+            }
+            uncheckedFrom = index.present.next(uncheckedFrom + 1);
+        }
+        removeOldest(StreamSearch.STEP_RECORDS, nowMs);
+    }
+
+    public List<IncomingRecord> decode(ByteBuffer batch) {
+        return IncomingRecord.of(batch, rules.getTopic());
+    }
+
+    /** Null if the stream takes the records. */
+    public @Nullable StreamRefusal check(BatchHeader batch, List<IncomingRecord> records, long endOfLog)
+            throws IOException {
+        StreamRefusal refusal = new StreamAdmission(index, config(), endOfLog, lastId).check(batch, records);
+        wasFull =
+                refusal != null && StreamRefusals.reason(refusal.getViolation()) == ErrorReason.ERROR_REASON_TOPIC_FULL;
+        return refusal;
+    }
+
+    /** Adds records of a batch that begins at this offset, and removes those that they displace. */
+    public void add(List<IncomingRecord> records, long baseOffset, long appendMs) throws IOException {
+        for (IncomingRecord record : records) {
+            long offset = baseOffset + record.offsetDelta;
+            long count = index.add(offset, new RecordPage.Entry(record.subject, record.bytes, appendMs));
+            long surplus = StreamAdmission.exceeds(count, config().getSubjectRecordsMax()) ? 1 : 0;
+            String rollup = config().getAllowRollup() ? record.rollup() : "";
+            if (rollup.equals(IncomingRecord.ROLLUP_ALL)) {
+                index.raiseFloor(offset);
+            }
+            for (long left = rollup.equals(IncomingRecord.ROLLUP_SUBJECT) ? count - 1 : surplus; left > 0; left--) {
+                remove(index.subjects.next(record.subject, 0));
+            }
+            lastId = record.header(HeaderNames.MESSAGE_ID);
+            lastAppendMs = appendMs;
+        }
+        removeOldest(records.size() + StreamSearch.STEP_RECORDS, appendMs);
+    }
+
+    private void removeOldest(int max, long nowMs) throws IOException {
+        for (int i = 0; i < max && oldestDueMs() <= nowMs; i++) {
+            remove(index.first());
+        }
+    }
+
+    /** Returns how many records the ranges had. */
+    public long remove(List<OffsetRange> ranges) throws IOException {
+        long before = index.present.size();
+        for (OffsetRange range : ranges) {
+            for (long offset = index.present.next(range.from());
+                    offset < range.until();
+                    offset = index.present.next(offset)) {
+                remove(offset);
+            }
+        }
+        return before - index.present.size();
+    }
+
+    private void remove(long offset) throws IOException {
+        search.removing(offset);
+        index.remove(offset);
+        removed.add(offset);
+    }
+
+    /** The log no longer has these records. */
+    public void released(List<OffsetRange> ranges) throws IOException {
+        for (OffsetRange range : ranges) {
+            for (long offset = index.unreleased.next(range.from());
+                    offset < range.until();
+                    offset = index.unreleased.next(offset)) {
+                index.unreleased.remove(offset);
+            }
+        }
+    }
+
+    @Override
+    public void logTrimmed(long startOffset) {
+        index.raiseFloor(startOffset);
+    }
+
+    /** Ends an entry. Returns the offsets of the records that it has removed. */
+    public List<OffsetRange> end() throws IOException {
+        dueMs = nextRemovalMs();
+        changedBytes = index.caches.stream().mapToLong(RowCache::changedBytes).sum();
+        long[] offsets = removed.build().sorted().toArray();
+        removed = LongStream.builder();
+        return OffsetRange.covering(offsets);
+    }
+
+    private long nextRemovalMs() throws IOException {
+        return uncheckedFrom == OffsetBitmap.NONE ? oldestDueMs() : 0;
+    }
+
+    private long oldestDueMs() throws IOException {
+        StreamConfig config = config();
+        boolean isTooLarge = StreamAdmission.exceeds(index.present.size(), config.getRecordsMax())
+                || StreamAdmission.exceeds(index.bytes(), config.getBytesMax());
+        if (index.first() < index.floor() || (isTooLarge && !config.getRejectWhenFull())) {
+            return 0;
+        }
+        return config.hasAgeMax() && index.present.size() > 0
+                ? index.at(index.first()).appendMs() + Durations.toMillis(config.getAgeMax())
+                : Long.MAX_VALUE;
+    }
+
+    // ---- questions
+
+    public boolean isStream() {
+        return rules.hasConfig();
+    }
+
+    public StreamConfig config() {
+        return rules.getConfig();
+    }
+
+    boolean wouldChangeTo(StreamRules next) {
+        return next.getVersion() >= rules.getVersion() && !next.getConfig().equals(config());
+    }
+
+    StreamSearch search() {
+        return search;
+    }
+
+    /** When the rules remove the next record; 0 for at once. Any thread. */
+    long dueMs() {
+        return dueMs;
+    }
+
+    /** The heap of the rows that wait for a checkpoint. Any thread. */
+    public long changedBytes() {
+        return changedBytes;
+    }
+
+    /** Whether the last batch did not fit. Any thread. */
+    boolean wasFull() {
+        return wasFull;
+    }
+
+    /** Removed records before an offset that the log can still have, other than those before {@link #firstOffset}. */
+    List<OffsetRange> unreleased(long until) throws IOException {
+        LongStream.Builder found = LongStream.builder();
+        long offset = index.unreleased.next(0);
+        for (int i = 0; i < StreamSearch.STEP_RECORDS && offset < until; i++) {
+            found.add(offset);
+            offset = index.unreleased.next(offset + 1);
+        }
+        return OffsetRange.covering(found.build().toArray());
+    }
+
+    long unreleasedCount() {
+        return index.unreleased.size();
+    }
+
+    long firstOffset(long endOfLog) {
+        return Math.min(index.first(), endOfLog);
+    }
+
+    DescribeStreamResponse.Builder describe(long endOfLog) throws IOException {
+        DescribeStreamResponse.Builder state = DescribeStreamResponse.newBuilder()
+                .setRecords(index.present.size())
+                .setBytes(index.bytes())
+                .setSubjects(index.subjects.size())
+                .setFirstOffset(firstOffset(endOfLog))
+                .setEndOffset(endOfLog);
+        if (index.present.size() > 0) {
+            state.setFirstAppendTime(
+                    Timestamps.fromMillis(index.at(index.first()).appendMs()));
+        }
+        return lastAppendMs == 0 ? state : state.setLastAppendTime(Timestamps.fromMillis(lastAppendMs));
+    }
+
+    // ---- rows
+
+    @Override
+    public void store(ComponentRows rows, Update checkpoint) {
+        if (isStream()) {
+            StreamRow.Builder head =
+                    index.row().setRules(rules).setLastId(lastId).setLastAppendMs(lastAppendMs);
+            if (uncheckedFrom != OffsetBitmap.NONE) {
+                head.setUncheckedFrom(uncheckedFrom);
+            }
+            rows.put(checkpoint, rows.headKey(), head.build());
+            index.caches.forEach(cache -> cache.store(checkpoint));
+            changedBytes = 0;
+            search.forgetIdleReaders();
+        }
+    }
+
+    @Override
+    public void checkpointStored() {
+        index.caches.forEach(RowCache::checkpointStored);
+    }
+
+    @Override
+    public long heapBytes() {
+        return isStream() ? index.caches.stream().mapToLong(RowCache::heapBytes).sum() : 0;
+    }
+}

@@ -1,0 +1,130 @@
+package io.holdfast.node.queue;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.QueueGroups;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.RequestContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes the consumers of streams that nobody has used for their {@code idle_max}. Their leader counts the time. Any thread. */
+public final class IdleQueueGroups implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(IdleQueueGroups.class);
+    private static final long TICK_MS = 100;
+
+    /** Members need a moment to find a new leader, and are away between two polls. */
+    private static final long IDLE_MS_MIN = 500;
+
+    private final NodeContext node;
+    private final QueueGroupDirectory directory;
+    private final Map<Long, Use> uses = new ConcurrentHashMap<>();
+    private final RepeatedTask ticks;
+    private volatile QueueGroups known = QueueGroups.EMPTY;
+    private volatile List<GroupRow> expiring = List.of();
+
+    /** @param idleMs counted in ticks, so that a pause of this node does not count */
+    private record Use(AtomicLong idleMs, AtomicInteger waiting) {}
+
+    IdleQueueGroups(NodeContext node, QueueGroupDirectory directory) {
+        this.node = node;
+        this.directory = directory;
+        ticks = new RepeatedTask(
+                this::tick,
+                () -> !expiring.isEmpty() || known != node.state().image().groups(),
+                TICK_MS,
+                node.executor(),
+                node.timer());
+    }
+
+    private Use of(GroupRow group) {
+        return uses.computeIfAbsent(group.getGroupId(), id -> new Use(new AtomicLong(), new AtomicInteger()));
+    }
+
+    public void used(GroupRow group) {
+        if (group.getConfig().hasStreamConsumer()) {
+            of(group).idleMs.set(0);
+        }
+    }
+
+    /** A member waits for records until the future completes. */
+    void waits(GroupRow group, CompletableFuture<?> wait) {
+        if (group.getConfig().hasStreamConsumer()) {
+            AtomicInteger waiting = of(group).waiting;
+            waiting.incrementAndGet();
+            wait.whenComplete((ok, failure) -> waiting.decrementAndGet());
+        }
+    }
+
+    public int waiting(GroupRow group) {
+        return of(group).waiting.get();
+    }
+
+    private void tick() {
+        MetadataImage image = node.state().image();
+        if (known != image.groups()) {
+            known = image.groups();
+            expiring = known.all().stream()
+                    .filter(group -> group.getConfig().getStreamConsumer().hasIdleMax())
+                    .toList();
+            uses.keySet().removeIf(id -> id < known.nextId() && known.get(id) == null);
+        }
+        for (GroupRow group : expiring) {
+            Use use = of(group);
+            long idleMsMax = Math.max(
+                    IDLE_MS_MIN,
+                    Durations.toMillis(group.getConfig().getStreamConsumer().getIdleMax()));
+            if (use.waiting.get() > 0 || !canBeUsedHere(image, group)) {
+                use.idleMs.set(0);
+            } else if (use.idleMs.addAndGet(TICK_MS) > idleMsMax) {
+                use.idleMs.set(0);
+                delete(group);
+            }
+        }
+    }
+
+    private boolean canBeUsedHere(MetadataImage image, GroupRow group) {
+        PartitionReplica replica = node.state().replica(GroupId.ofPartition(group.getTopicId(), 0));
+        return replica != null
+                && !group.getConfig().getPaused()
+                && node.state().leads(replica)
+                && !node.state().isCutOff()
+                && !Mirrors.isReadOnly(image.topic(group.getTopicId()));
+    }
+
+    /** A node that was cut off can be wrong about the group, and about its own role. */
+    private void delete(GroupRow group) {
+        RequestContext context = node.ownRequest().withDeadline(Duration.ofSeconds(1));
+        FutureFailures.caught(() -> node.state()
+                        .requireReplica(GroupId.ofPartition(group.getTopicId(), 0))
+                        .quietBarrier())
+                .thenCompose(ok -> node.metadata().current(context.left()))
+                .thenCompose(image -> group.equals(image.groups().get(group.getGroupId()))
+                                && canBeUsedHere(image, group)
+                                && waiting(group) == 0
+                        ? directory.delete(context, group.getTopic(), group.getName())
+                        : CompletableFuture.completedFuture(group))
+                .exceptionally(failure -> {
+                    LOG.debug("cannot delete the idle group {} yet: {}", group.getName(), failure.getMessage());
+                    return group;
+                });
+    }
+
+    @Override
+    public void close() {
+        ticks.close();
+    }
+}
