@@ -82,6 +82,7 @@ public final class Main extends CommandGroup {
             SnapshotCommand.class,
             ExplainCommand.class,
             ConsumerGroupCommand.class,
+            StreamCommand.class,
             ScheduleCommand.class,
             TransactionCommand.class,
             ExchangeCommand.class,

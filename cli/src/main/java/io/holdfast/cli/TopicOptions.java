@@ -1,14 +1,17 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.declare.ConfigText;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.SettledRetention;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.Units;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -189,6 +192,26 @@ public final class TopicOptions {
     @Nullable
     Duration timestampAfterMax;
 
+    @Option(
+            names = "--stream",
+            description =
+                    "Create the topic as a stream: it has one partition, exact limits, and the commands of holdfast stream.")
+    boolean stream;
+
+    @Option(
+            names = "--retain-records",
+            paramLabel = "COUNT",
+            description = "Of a stream: keep the newest records only. 0 means no limit, which is the default.")
+    @Nullable
+    Long retainRecords;
+
+    @Option(
+            names = "--retain-per-subject",
+            paramLabel = "COUNT",
+            description = "The same for the records of each subject.")
+    @Nullable
+    Long retainPerSubject;
+
     TopicConfig applyTo(TopicConfig before) {
         TopicConfig.Builder config = before.toBuilder();
         applyToNewRecords(config);
@@ -222,7 +245,25 @@ public final class TopicOptions {
             config.publishBytesPerSecond(publishRate);
         }
         config.compaction(applyTo(before.compaction()));
-        return config.build();
+        boolean isStream = stream || before.stream() != null || retainRecords != null || retainPerSubject != null;
+        return isStream ? asStream(config.build()) : config.build();
+    }
+
+    /** A stream has its own settings for retention. */
+    private TopicConfig asStream(TopicConfig topic) {
+        StreamConfig.Builder limits = topic.stream() == null ? StreamConfig.builder() : topic.stream().toBuilder();
+        Optional.ofNullable(retainRecords).ifPresent(limits::recordsMax);
+        Optional.ofNullable(retainPerSubject).ifPresent(limits::subjectRecordsMax);
+        Optional.ofNullable(retainBytes).ifPresent(limits::bytesMax);
+        Optional.ofNullable(rejectWhenFull).ifPresent(limits::rejectWhenFull);
+        Optional.ofNullable(retainFor).ifPresent(given -> limits.ageMax(topic.retainFor()));
+        Optional.ofNullable(settled).ifPresent(given -> limits.settled(topic.settled()));
+        return topic.toBuilder().stream(limits.build())
+                .retainFor(null)
+                .retainBytes(0)
+                .rejectWhenFull(false)
+                .settled(SettledRetention.KEEP)
+                .build();
     }
 
     private void applyToNewRecords(TopicConfig.Builder config) {
@@ -301,6 +342,11 @@ public final class TopicOptions {
         }
         if (config.compaction() != null) {
             text.append(", compacted");
+        }
+        if (config.stream() != null) {
+            text.append(", a stream");
+            ConfigText.text(config.stream().toBuilder().jetstreamJson(null).build())
+                    .forEach((name, value) -> text.append(", " + name + " " + value));
         }
         return text + textOfNewRecords(config);
     }

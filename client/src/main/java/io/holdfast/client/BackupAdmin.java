@@ -389,4 +389,9 @@ public final class BackupAdmin {
             }
         }
     }
+
+    /** Copies and restores what streams have deleted. */
+    public StreamBackups streams() {
+        return new StreamBackups(calls);
+    }
 }

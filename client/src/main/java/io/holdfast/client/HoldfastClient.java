@@ -128,6 +128,11 @@ public final class HoldfastClient implements AutoCloseable {
         return new RetainedAdmin(calls);
     }
 
+    /** Reads, appends and deletes single records of streams. */
+    public Streams streams() {
+        return new Streams(calls);
+    }
+
     /** Lists and cancels scheduled records. */
     public ScheduleAdmin schedules() {
         return new ScheduleAdmin(calls);

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *     dead-letter topic
  * @param push the HTTP endpoint to which the cluster sends the records. null: members ask for them
  * @param delayAfterLease a record whose lease has expired waits for the retry delay. Otherwise it is delivered again at once
+ * @param streamConsumer makes a new group a consumer of JetStream. null: it is none, or in an update: this stays as it is
  */
 public record QueueGroupConfig(
         @Nullable Position start,
@@ -69,7 +70,8 @@ public record QueueGroupConfig(
         @Nullable String filter,
         @Nullable String deadLetterTopic,
         @Nullable PushConfig push,
-        boolean delayAfterLease) {
+        boolean delayAfterLease,
+        @Nullable StreamConsumerConfig streamConsumer) {
 
     public QueueGroupConfig {
         subjects = List.copyOf(subjects);
@@ -120,6 +122,64 @@ public record QueueGroupConfig(
                 false);
     }
 
+    /** Without {@code streamConsumer}. */
+    public QueueGroupConfig(
+            @Nullable Position start,
+            @Nullable Duration lease,
+            int failuresMax,
+            @Nullable Duration retryDelay,
+            @Nullable Duration retryDelayMax,
+            int inFlightMax,
+            int memberInFlightMax,
+            QueueOrder order,
+            boolean discardDead,
+            boolean paused,
+            QueuePriority priority,
+            @Nullable Duration leaseTotalMax,
+            List<String> subjects,
+            boolean unlimitedFailures,
+            @Nullable Duration ttl,
+            boolean expireEagerly,
+            @Nullable Long backlogMax,
+            @Nullable Long backlogBytesMax,
+            QueueOverflow overflow,
+            boolean deadLetterDropped,
+            @Nullable DeadLetterExchange deadLetterExchange,
+            int priorityMax,
+            @Nullable String filter,
+            @Nullable String deadLetterTopic,
+            @Nullable PushConfig push,
+            boolean delayAfterLease) {
+        this(
+                start,
+                lease,
+                failuresMax,
+                retryDelay,
+                retryDelayMax,
+                inFlightMax,
+                memberInFlightMax,
+                order,
+                discardDead,
+                paused,
+                priority,
+                leaseTotalMax,
+                subjects,
+                unlimitedFailures,
+                ttl,
+                expireEagerly,
+                backlogMax,
+                backlogBytesMax,
+                overflow,
+                deadLetterDropped,
+                deadLetterExchange,
+                priorityMax,
+                filter,
+                deadLetterTopic,
+                push,
+                delayAfterLease,
+                null);
+    }
+
     public static Builder builder() {
         return new Builder();
     }
@@ -153,6 +213,7 @@ public record QueueGroupConfig(
         builder.filter = filter;
         builder.deadLetterTopic = deadLetterTopic;
         builder.push = push;
+        builder.streamConsumer = streamConsumer;
         return builder;
     }
 
@@ -184,6 +245,7 @@ public record QueueGroupConfig(
         private @Nullable String filter;
         private @Nullable String deadLetterTopic;
         private @Nullable PushConfig push;
+        private @Nullable StreamConsumerConfig streamConsumer;
 
         private Builder() {}
 
@@ -321,6 +383,11 @@ public record QueueGroupConfig(
             return this;
         }
 
+        public Builder streamConsumer(@Nullable StreamConsumerConfig streamConsumer) {
+            this.streamConsumer = streamConsumer;
+            return this;
+        }
+
         public QueueGroupConfig build() {
             return new QueueGroupConfig(
                     start,
@@ -348,7 +415,8 @@ public record QueueGroupConfig(
                     filter,
                     deadLetterTopic,
                     push,
-                    delayAfterLease);
+                    delayAfterLease,
+                    streamConsumer);
         }
     }
 }

@@ -113,7 +113,7 @@ public final class TopicAdmin {
         UpdateTopicRequest.Builder request = UpdateTopicRequest.newBuilder()
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
-                .setUpdateMask(TopicMessages.ALL_SETTINGS);
+                .setUpdateMask(TopicMessages.allSettings(config));
         if (config.partitioner() != Partitioner.RANGES) {
             request.getUpdateMaskBuilder().addPaths("partitioner");
         }
@@ -133,7 +133,7 @@ public final class TopicAdmin {
         Plans.check(() -> update(UpdateTopicRequest.newBuilder()
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
-                .setUpdateMask(TopicMessages.ALL_SETTINGS)
+                .setUpdateMask(TopicMessages.allSettings(config))
                 .setPlanOnly(true)
                 .build()));
     }

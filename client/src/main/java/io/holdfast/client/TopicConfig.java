@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param kafkaSettings settings that Kafka's clients have set and read back, such as {@code segment.ms}. They have no effect
  * @param subjects the topic stores the messages of these subjects: at most 100 filters, such as {@code orders.>}. No other topic may list
  *     one of the subjects
+ * @param stream makes a new topic a stream, with one partition. null: it is none, or in an update: its limits stay
  */
 public record TopicConfig(
         int partitions,
@@ -55,7 +56,8 @@ public record TopicConfig(
         @Nullable Duration timestampBeforeMax,
         @Nullable Duration timestampAfterMax,
         Map<String, String> kafkaSettings,
-        List<String> subjects) {
+        List<String> subjects,
+        @Nullable StreamConfig stream) {
 
     public TopicConfig {
         subjects = List.copyOf(subjects);
@@ -94,6 +96,46 @@ public record TopicConfig(
                 List.of());
     }
 
+    /** Without {@code stream}. */
+    public TopicConfig(
+            int partitions,
+            int replicas,
+            @Nullable Duration retainFor,
+            long retainBytes,
+            SettledRetention settled,
+            boolean protectUnsettled,
+            boolean rejectWhenFull,
+            @Nullable Duration dedupWindow,
+            @Nullable Compaction compaction,
+            long publishBytesPerSecond,
+            Partitioner partitioner,
+            @Nullable Integer maxMessageBytes,
+            boolean stampAppendTime,
+            @Nullable Duration timestampBeforeMax,
+            @Nullable Duration timestampAfterMax,
+            Map<String, String> kafkaSettings,
+            List<String> subjects) {
+        this(
+                partitions,
+                replicas,
+                retainFor,
+                retainBytes,
+                settled,
+                protectUnsettled,
+                rejectWhenFull,
+                dedupWindow,
+                compaction,
+                publishBytesPerSecond,
+                partitioner,
+                maxMessageBytes,
+                stampAppendTime,
+                timestampBeforeMax,
+                timestampAfterMax,
+                kafkaSettings,
+                subjects,
+                null);
+    }
+
     public static Builder builder() {
         return new Builder();
     }
@@ -118,6 +160,7 @@ public record TopicConfig(
         builder.timestampAfterMax = timestampAfterMax;
         builder.kafkaSettings = kafkaSettings;
         builder.subjects = subjects;
+        builder.stream = stream;
         return builder;
     }
 
@@ -140,6 +183,7 @@ public record TopicConfig(
         private @Nullable Duration timestampAfterMax;
         private Map<String, String> kafkaSettings = Map.of();
         private List<String> subjects = List.of();
+        private @Nullable StreamConfig stream;
 
         private Builder() {}
 
@@ -232,6 +276,11 @@ public record TopicConfig(
             return subjects(List.of(subjects));
         }
 
+        public Builder stream(@Nullable StreamConfig stream) {
+            this.stream = stream;
+            return this;
+        }
+
         public TopicConfig build() {
             return new TopicConfig(
                     partitions,
@@ -250,7 +299,8 @@ public record TopicConfig(
                     timestampBeforeMax,
                     timestampAfterMax,
                     kafkaSettings,
-                    subjects);
+                    subjects,
+                    stream);
         }
     }
 }

@@ -190,6 +190,10 @@ final class BackupFolder {
         return new ItemFile(store, BACKUPS + id + ".sessions");
     }
 
+    ItemFile gaps(String id) {
+        return new ItemFile(store, BACKUPS + id + ".gaps");
+    }
+
     ItemFile retained(String id) {
         return new ItemFile(store, BACKUPS + id + ".retained");
     }

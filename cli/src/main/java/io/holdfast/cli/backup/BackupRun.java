@@ -156,6 +156,7 @@ final class BackupRun {
                 client.backups().topics().stream().map(Topic::id).collect(Collectors.toSet());
         List<GroupSnapshotPart> groupSnapshots = hasSessions ? GroupSnapshotPart.read(client) : List.of();
         ItemsPart sessions = hasSessions ? folder.sessions(id).write(client.backups()::exportSessions, hold) : null;
+        ItemsPart gaps = new GapFile(client, folder).write(id, hold);
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
         BackupCut taken = source.take((topic, records) -> {
             if (!records.isEmpty()) {
@@ -200,6 +201,7 @@ final class BackupRun {
                 cut.projects().isEmpty() ? null : cut.projects(),
                 sessions,
                 retained,
+                gaps,
                 partial,
                 finished,
                 finished == null ? null : TopicTimes.read(client, earlier, Instant.parse(finished.time())),

@@ -141,6 +141,12 @@ final class GroupRestore {
                         .deadLetterExchange(null)
                         .deadLetterTopic(null)
                         .push(null)
+                        .streamConsumer(
+                                saved.streamConsumer() == null
+                                        ? null
+                                        : saved.streamConsumer().toBuilder()
+                                                .deliverSubject(null)
+                                                .build())
                         .build();
         boolean writesElsewhere =
                 config.deadLetterExchange() != null || config.deadLetterTopic() != null || config.push() != null;
@@ -271,7 +277,10 @@ final class GroupRestore {
     /** Gives a topic its settings, unless they would delete records that a failed group needs. A refusal does not stop other topics. */
     void restoreSettings(String topic, TopicConfig config) {
         String what = "the settings of topic " + topic;
-        if (incomplete.contains(topic) && (config.settled() != SettledRetention.KEEP || config.protectUnsettled())) {
+        if (incomplete.contains(topic)
+                && (config.settled() != SettledRetention.KEEP
+                        || config.protectUnsettled()
+                        || config.stream() != null)) {
             failures.add(what + ", which would delete records of these groups");
         } else {
             attempt(what, List.of(), () -> client.topics().update(topic, config));

@@ -18,7 +18,7 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions or the retained messages of a backup: see docs/formats/backup.md. Only one page is in memory at a time. */
+/** The sessions, retained messages or gaps of a backup: see docs/formats/backup.md. Only one page is in memory at a time. */
 record ItemFile(BackupStore store, String name) {
     private static final int CALL_ITEMS = 1000;
     private static final int CALL_BYTES = 512 << 10;

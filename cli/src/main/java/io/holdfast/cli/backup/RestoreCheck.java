@@ -33,6 +33,11 @@ final class RestoreCheck {
         Snapshot backup = choice.records();
         String where = backup.time() + ": ";
         attempt(where, () -> new SessionRestore(folder, choice).check());
+        Snapshot positions = choice.positions();
+        Snapshot.ItemsPart gaps = positions == null ? null : positions.gaps();
+        if (positions != null && gaps != null) {
+            attempt(where, () -> folder.gaps(positions.id()).check(gaps));
+        }
         attempt(where, () -> DeclarationRestore.of(choice));
         for (QueueGroupPart group : backup.queueGroups()) {
             if (choice.topics().containsKey(group.topic())) {

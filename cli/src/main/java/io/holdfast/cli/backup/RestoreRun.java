@@ -96,6 +96,7 @@ final class RestoreRun {
         } finally {
             progress.clear();
         }
+        new GapFile(client, folder).restore(choice);
         CutRestore cut = new CutRestore(client, choice);
         GroupRestore groups = new GroupRestore(client, choice, cut);
         sessions.run(client, groups);

@@ -45,6 +45,7 @@ record Snapshot(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart sessions,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart retained,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart gaps,
 
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial,
 

@@ -7,6 +7,8 @@ import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.PartitionKeys;
+import io.holdfast.client.SettledRetention;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.config.ConfigException;
@@ -139,6 +141,16 @@ final class TopicRestore {
                 .partitions(config.partitions())
                 .replicas(config.replicas())
                 .partitioner(config.partitioner())
+                .stream(config.stream() == null ? null : unbounded(config.stream()))
+                .build();
+    }
+
+    /** Records still displace those of their subjects, and a stream cannot become a work queue later. */
+    private static StreamConfig unbounded(StreamConfig stream) {
+        return StreamConfig.builder()
+                .subjectRecordsMax(stream.subjectRecordsMax())
+                .allowRollup(stream.allowRollup())
+                .settled(stream.settled() == SettledRetention.WORK_QUEUE ? stream.settled() : SettledRetention.KEEP)
                 .build();
     }
 

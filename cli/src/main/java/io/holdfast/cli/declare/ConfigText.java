@@ -9,6 +9,7 @@ import io.holdfast.node.config.Choices;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.Numbers;
 import io.holdfast.node.config.Units;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +111,9 @@ public final class ConfigText {
             return texts(node, place);
         }
         if (component.getType() == List.class) {
-            return list(node, place);
+            return ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0] == Duration.class
+                    ? durations(node, place)
+                    : list(node, place);
         }
         if (!node.isValueNode()) {
             throw new ConfigException(place + ": expected a single value");
@@ -132,7 +135,9 @@ public final class ConfigText {
                 return Choices.isTrue(text);
             }
             if (type == int.class) {
-                return (int) Numbers.whole(text, 0, Integer.MAX_VALUE);
+                return isSize(component)
+                        ? object(Integer.class, text)
+                        : (int) Numbers.whole(text, 0, Integer.MAX_VALUE);
             }
             if (type == long.class && isNone) {
                 return 0L;
@@ -145,6 +150,14 @@ public final class ConfigText {
             }
             return isNone ? null : object(type, text);
         } catch (IllegalArgumentException | TypeConversionException e) {
+            throw new ConfigException(place + ": " + e.getMessage());
+        }
+    }
+
+    private static List<Duration> durations(JsonNode node, String place) {
+        try {
+            return list(node, place).stream().map(Units::longDuration).toList();
+        } catch (IllegalArgumentException e) {
             throw new ConfigException(place + ": " + e.getMessage());
         }
     }
@@ -180,7 +193,7 @@ public final class ConfigText {
     }
 
     private static boolean isSize(RecordComponent component) {
-        return component.getName().matches(".*Bytes(PerSecond|Max)?");
+        return component.getName().matches(".*[Bb]ytes(PerSecond|Max)?");
     }
 
     private static Object object(Class<?> type, String text) {
@@ -223,6 +236,9 @@ public final class ConfigText {
         }
         if (value instanceof Duration duration) {
             return text(duration.toMillis());
+        }
+        if (value instanceof List<?> list) {
+            return list.stream().map(one -> text(component, one)).toList();
         }
         if (value instanceof Position position) {
             return Positions.text(position);

@@ -169,6 +169,7 @@ final class MirrorRun implements AutoCloseable {
             HoldfastClient other = source.client();
             if (other != null) {
                 new DeclarationCopy(client, following).run(other.exchanges());
+                following.forEach(topic -> topic.copyGaps(other));
             }
             source.offsets(notes).forEach(new OffsetCopy(client.mirrors(), following, notes)::run);
         } catch (HoldfastException | IOException e) {

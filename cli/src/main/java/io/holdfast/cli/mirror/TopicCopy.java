@@ -25,6 +25,7 @@ final class TopicCopy {
     private byte[] sentDefinition = new byte[0];
 
     private long sentToVersion;
+    private GapCopy gaps = new GapCopy();
     private String problem = "";
     private boolean isStopped;
 
@@ -42,6 +43,7 @@ final class TopicCopy {
                 || !to.status().source().equals(target.status().source())) {
             partitions.forEach(PartitionCopy::stop);
             partitions.clear();
+            gaps = new GapCopy();
         }
         target = to;
         lineage = null;
@@ -174,5 +176,13 @@ final class TopicCopy {
                 target.partitions().stream()
                         .mapToLong(MirroredTopic.Partition::missed)
                         .sum());
+    }
+
+    /** Not while a partition has a problem: its offsets may be those of other records. */
+    void copyGaps(HoldfastClient source) {
+        Lineage both = lineage;
+        if (both != null && problem().isEmpty()) {
+            attempt("the deletion of single records", () -> gaps.run(source, client, both));
+        }
     }
 }

@@ -31,6 +31,7 @@ import io.holdfast.v1.QueuePartition;
 import io.holdfast.v1.SoughtPartition;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Messages of the service for queue groups. */
@@ -42,6 +43,7 @@ public final class QueueGroupMessages {
         return mask(field -> switch (field.getNumber()) {
             case QueueConfig.SUBJECTS_FIELD_NUMBER -> !config.subjects().isEmpty();
             case QueueConfig.FILTER_FIELD_NUMBER -> config.filter() != null;
+            case QueueConfig.STREAM_CONSUMER_FIELD_NUMBER -> config.streamConsumer() != null;
             default -> true;
         });
     }
@@ -93,6 +95,8 @@ public final class QueueGroupMessages {
                 .priority(fromProto(config.getPriority()))
                 .leaseTotalMax(CommonMessages.ifSet(config.hasLeaseTotalMax(), config.getLeaseTotalMax()))
                 .subjects(config.getSubjectsList())
+                .streamConsumer(
+                        config.hasStreamConsumer() ? StreamMessages.fromProto(config.getStreamConsumer()) : null)
                 .delayAfterLease(config.getDelayAfterLease())
                 .unlimitedFailures(config.getUnlimitedFailures())
                 .ttl(CommonMessages.ifSet(config.hasTtl(), config.getTtl()))
@@ -152,6 +156,9 @@ public final class QueueGroupMessages {
                 .setDelayAfterLease(config.delayAfterLease())
                 .setUnlimitedFailures(config.unlimitedFailures())
                 .setPriority(io.holdfast.v1.QueuePriority.valueOf("QUEUE_PRIORITY_" + config.priority()));
+        Optional.ofNullable(config.streamConsumer())
+                .map(StreamMessages::toProto)
+                .ifPresent(proto::setStreamConsumer);
         Position start = config.start();
         if (start != null) {
             proto.setStart(CommonMessages.toProto(start));

@@ -23,10 +23,18 @@ public final class TopicMessages {
             mask(field -> !field.getOptions().hasExtension(Common.featureLevel));
 
     /** Names all fields of a configuration that can be changed. */
-    public static final FieldMask ALL_SETTINGS =
-            mask(field -> field.getNumber() != io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER);
+    private static final FieldMask ALL_SETTINGS =
+            mask(field -> field.getNumber() != io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER
+                    && field.getNumber() != io.holdfast.v1.TopicConfig.STREAM_FIELD_NUMBER);
 
     private TopicMessages() {}
+
+    /** The settings that an update replaces. Older nodes do not know those of a stream. */
+    public static FieldMask allSettings(TopicConfig config) {
+        return config.stream() == null
+                ? ALL_SETTINGS
+                : ALL_SETTINGS.toBuilder().addPaths("stream").build();
+    }
 
     /** Whether a configuration sets only {@link #FIRST_SETTINGS}. */
     public static boolean hasOnlyFirstSettings(io.holdfast.v1.TopicConfig config) {
@@ -81,10 +89,11 @@ public final class TopicMessages {
                 .timestampAfterMax(CommonMessages.ifSet(config.hasTimestampAfterMax(), config.getTimestampAfterMax()))
                 .kafkaSettings(config.getKafkaSettingsMap())
                 .subjects(config.getSubjectsList())
+                .stream(config.hasStream() ? StreamMessages.fromProto(config.getStream()) : null)
                 .build();
     }
 
-    private static SettledRetention fromProto(io.holdfast.v1.SettledRetention settled) {
+    static SettledRetention fromProto(io.holdfast.v1.SettledRetention settled) {
         return switch (settled) {
             case SETTLED_RETENTION_INTEREST -> SettledRetention.INTEREST;
             case SETTLED_RETENTION_WORK_QUEUE -> SettledRetention.WORK_QUEUE;
@@ -122,6 +131,7 @@ public final class TopicMessages {
         Optional.ofNullable(config.timestampAfterMax())
                 .map(CommonMessages::toProto)
                 .ifPresent(proto::setTimestampAfterMax);
+        Optional.ofNullable(config.stream()).map(StreamMessages::toProto).ifPresent(proto::setStream);
         Duration retainFor = config.retainFor();
         if (retainFor != null) {
             proto.setRetainFor(CommonMessages.toProto(retainFor));
