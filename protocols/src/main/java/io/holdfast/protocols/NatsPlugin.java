@@ -5,6 +5,7 @@ import io.holdfast.node.ProtocolHost;
 import io.holdfast.node.ProtocolPlugin;
 import io.holdfast.node.config.Setting;
 import io.holdfast.protocols.nats.NatsGateway;
+import io.holdfast.protocols.nats.jetstream.Advisories;
 import java.util.List;
 
 /** Adds the protocol of NATS to a node. */
@@ -18,6 +19,8 @@ public final class NatsPlugin implements ProtocolPlugin {
     @Override
     public void start(ProtocolHost host) {
         CoreServices core = host.core();
+        Advisories advisories = host.started("advisories", new Advisories(core.gateway(), core.node()::ownRequest));
+        core.policies().onGivenUp(advisories::maxDeliveries);
         host.addGateway(Setting.LISTEN_NATS_PORT, () -> new NatsGateway(core.gateway()));
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.holdfast.node.gateway.Logins;
+import io.holdfast.protocols.nats.headers.HeaderSupport;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +29,6 @@ record ClientOptions(
 
     private static final ObjectReader JSON =
             new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
-    /** Which values of headers a client can read. */
-    enum HeaderSupport {
-        NONE,
-        /** jnats drops its connection at any other byte. */
-        ASCII,
-        UTF_8
-    }
 
     /** @param authorization as in HTTP; null if the client has sent no credentials */
     record Connect(ClientOptions options, @Nullable String authorization, String name, String library) {}

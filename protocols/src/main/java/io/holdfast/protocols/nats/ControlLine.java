@@ -107,4 +107,8 @@ final class ControlLine {
     byte[] from(int position) {
         return Arrays.copyOfRange(bytes, position, length);
     }
+
+    byte firstByte(int word) {
+        return bytes[starts[word]];
+    }
 }

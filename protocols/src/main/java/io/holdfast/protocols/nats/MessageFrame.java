@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.protocols.nats.ClientOptions.HeaderSupport;
+import io.holdfast.protocols.nats.headers.HeaderSupport;
+import io.holdfast.protocols.nats.headers.NatsHeaders;
 import io.holdfast.subject.Subject;
 import java.lang.ref.WeakReference;
 import java.util.EnumMap;

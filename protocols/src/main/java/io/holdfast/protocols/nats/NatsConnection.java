@@ -9,7 +9,9 @@ import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.Router;
-import io.holdfast.protocols.nats.ClientOptions.HeaderSupport;
+import io.holdfast.protocols.nats.headers.HeaderSupport;
+import io.holdfast.protocols.nats.headers.NatsHeaders;
+import io.holdfast.protocols.nats.jetstream.JetStream;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.record.WallClock;
@@ -37,6 +39,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
     private final CommandConnection connection;
     private final OutgoingBytes output;
     private final Router router;
+    private final JetStream jetStream;
     private final Supplier<ServerInfo> currentInfo;
     private final long clientId;
     private final NatsParser parser;
@@ -55,10 +58,16 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
     private int ownPings;
     private boolean hasHeardClient;
 
-    NatsConnection(CommandConnection connection, Router router, Supplier<ServerInfo> currentInfo, long clientId) {
+    NatsConnection(
+            CommandConnection connection,
+            Router router,
+            JetStream jetStream,
+            Supplier<ServerInfo> currentInfo,
+            long clientId) {
         this.connection = connection;
         this.output = connection.output();
         this.router = router;
+        this.jetStream = jetStream;
         this.currentInfo = currentInfo;
         this.clientId = clientId;
         this.sentInfo = currentInfo.get();
@@ -103,7 +112,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
         connection.socket().identify(connect.name(), connect.library());
         connection.logIn(connect.authorization(), refusal -> {
             if (refusal == null) {
-                session = new NatsSession(connection, options, router);
+                session = new NatsSession(connection, options, router, jetStream);
                 acknowledge();
             } else {
                 fail(NatsErrors.ofLogin(refusal));
@@ -119,7 +128,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
             } catch (Refusal e) {
                 throw new NatsProtocolError(NatsErrors.ofLogin(e));
             }
-            session = new NatsSession(connection, options, router);
+            session = new NatsSession(connection, options, router, jetStream);
         }
         return session;
     }
@@ -143,6 +152,22 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
         } catch (Refusal e) {
             known.refuse(e, NatsErrors.ofPublish(subject.toString(), e));
         }
+    }
+
+    @Override
+    public void askJetStream(String subject, @Nullable Subject replyTo, byte[] payload) {
+        NatsSession known = session();
+        acknowledge();
+        known.jetStream().request(subject, replyTo, payload);
+    }
+
+    /** Any thread. */
+    void pushConsumersChanged() {
+        connection.execute(() -> {
+            if (session != null) {
+                session.findPushConsumers();
+            }
+        });
     }
 
     /** nats-server tells only a pedantic client, so other clients do not expect to be closed for it. */

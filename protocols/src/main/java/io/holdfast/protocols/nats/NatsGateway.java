@@ -8,25 +8,38 @@ import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.protocols.nats.jetstream.JetStream;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Serves clients that speak the protocol of NATS, and tells them of the other nodes. */
 public final class NatsGateway implements CommandGateway {
     private static final String NAME = Setting.LISTEN_NATS_PORT.gateway();
     private static final long REFRESH_MS = 1_000;
+    private static final long CONSUMER_WATCH_MS = 200;
 
     private final GatewayContext gateway;
     private final OpenConnections<NatsConnection> connections = new OpenConnections<>();
     private final AtomicLong clientIds = new AtomicLong();
     private final RepeatedTask refresh;
+    private final JetStream jetStream;
+    private final RepeatedTask consumerWatch;
+    private volatile @Nullable Object knownGroups;
     private volatile ServerInfo info;
 
     public NatsGateway(GatewayContext gateway) {
         this.gateway = gateway;
         this.info = describe(false);
+        this.jetStream = new JetStream(gateway);
+        this.consumerWatch = new RepeatedTask(
+                this::announceConsumers,
+                () -> knownGroups != gateway.catalog().groupsVersion(),
+                CONSUMER_WATCH_MS,
+                gateway.executor(),
+                gateway.timer());
         this.refresh = new RepeatedTask(
                 () -> update(false), () -> !connections.isEmpty(), REFRESH_MS, gateway.executor(), gateway.timer());
     }
@@ -36,7 +49,15 @@ public final class NatsGateway implements CommandGateway {
         update(false);
         return connections.add(
                 connection,
-                new NatsConnection(connection, gateway.subjects(), () -> info, clientIds.incrementAndGet()));
+                new NatsConnection(connection, gateway.subjects(), jetStream, () -> info, clientIds.incrementAndGet()));
+    }
+
+    /** A client can subscribe to a deliver subject before another one creates its consumer. */
+    private void announceConsumers() {
+        knownGroups = gateway.catalog().groupsVersion();
+        if (!gateway.catalog().deliverSubjects().isEmpty()) {
+            connections.forEach(NatsConnection::pushConsumersChanged);
+        }
     }
 
     private synchronized void update(boolean beginsToDrain) {
@@ -82,5 +103,6 @@ public final class NatsGateway implements CommandGateway {
     @Override
     public void close() {
         refresh.close();
+        consumerWatch.close();
     }
 }

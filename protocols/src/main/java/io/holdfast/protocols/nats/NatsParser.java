@@ -3,6 +3,7 @@ package io.holdfast.protocols.nats;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.protocols.nats.jetstream.JetStream;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.Subject;
 import io.netty.buffer.ByteBuf;
@@ -54,6 +55,9 @@ final class NatsParser {
         void publishInvalid(String subject, String reason);
 
         /** @param sid one character for each byte */
+        /** A message to JetStream itself. Its subject can have wildcards. */
+        void askJetStream(String subject, @Nullable Subject replyTo, byte[] payload);
+
         void subscribe(byte[] filter, byte @Nullable [] group, String sid);
 
         /** @param messagesMax of the whole life of the subscription; 0 or less to end it at once */
@@ -140,8 +144,13 @@ final class NatsParser {
         Subject subject;
         Subject replyTo;
         try {
-            subject = subject();
             replyTo = hasReply ? Subject.parse(line.word(2)) : null;
+            String reserved = line.firstByte(1) == '$' ? new String(line.word(1), UTF_8) : "";
+            if (JetStream.serves(reserved)) {
+                commands.askJetStream(reserved, replyTo, payload);
+                return;
+            }
+            subject = subject();
         } catch (InvalidSubjectException e) {
             commands.publishInvalid(new String(line.word(1), UTF_8), String.valueOf(e.getMessage()));
             return;

@@ -2,6 +2,9 @@ package io.holdfast.protocols.nats;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.base.Strings;
+import com.google.common.primitives.Bytes;
+import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.OutgoingBytes;
@@ -11,10 +14,13 @@ import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.node.subject.router.RouterSession;
 import io.holdfast.node.subject.router.RouterSubscription;
+import io.holdfast.protocols.nats.jetstream.JetStream;
+import io.holdfast.protocols.nats.jetstream.JetStreamSession;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +35,7 @@ final class NatsSession {
     private final OutgoingBytes output;
     private final ClientOptions options;
     private final RouterSession router;
+    private final JetStream shared;
     private final RecentRequests requests = new RecentRequests();
     private final Map<String, Subscription> bySid = new HashMap<>();
     /** A report of {@link #notStored} is among the many answers that wait for the client. */
@@ -36,7 +43,13 @@ final class NatsSession {
     /** It has lost a message, and gets no later ones. Guarded by the output. */
     private boolean isSlow;
 
-    NatsSession(CommandConnection connection, ClientOptions options, Router subjects) {
+    /** Null until the client uses JetStream, like {@link #inboxes}. */
+    private @Nullable JetStreamSession jetStream;
+
+    private @Nullable SubscribedInboxes inboxes;
+
+    NatsSession(CommandConnection connection, ClientOptions options, Router subjects, JetStream shared) {
+        this.shared = shared;
         this.connection = connection;
         this.output = connection.output();
         this.options = options;
@@ -59,11 +72,13 @@ final class NatsSession {
             hasUnreadReport = false;
         }
         Subject replyTo = message.replyTo();
-        if (replyTo != null && options.wantsNoResponders()) {
+        RouterSession.HomeStream stream =
+                replyTo == null && message.record().headers().isEmpty() ? null : router.streamOf(message.subject());
+        if (replyTo != null && stream == null && options.wantsNoResponders()) {
             requests.add(replyTo);
         }
-        if (replyTo != null && JetStreamStub.isAskedBy(message.subject())) {
-            router.publish(JetStreamStub.answer(replyTo));
+        if (stream != null) {
+            jetStream().publish(stream, message);
         } else {
             router.publish(message);
         }
@@ -74,6 +89,24 @@ final class NatsSession {
         }
     }
 
+    JetStreamSession jetStream() {
+        if (jetStream == null) {
+            inboxes = new SubscribedInboxes(options.headers(), this::refuse);
+            bySid.values().forEach(inboxes::add);
+            jetStream = new JetStreamSession(shared, connection, inboxes, router);
+        }
+        return jetStream;
+    }
+
+    void findPushConsumers() {
+        bySid.values().stream()
+                .map(one -> one.filter.toString())
+                .filter(shared::deliversTo)
+                .distinct()
+                .toList()
+                .forEach(subject -> jetStream().subscribed(subject));
+    }
+
     /** Has no effect if the id is in use, as in nats-server. */
     void subscribe(SubjectFilter filter, @Nullable String group, String sid) {
         Subscription known = bySid.get(sid);
@@ -81,7 +114,7 @@ final class NatsSession {
             end(known);
         }
         if (!bySid.containsKey(sid)) {
-            Subscription subscription = new Subscription(sid);
+            Subscription subscription = new Subscription(sid, filter, group);
             subscription.routed = router.subscribe(
                     filter,
                     group,
@@ -89,6 +122,12 @@ final class NatsSession {
                     subscription,
                     why -> connection.execute(() -> revoked(subscription, filter, group, why)));
             bySid.put(sid, subscription);
+            if (inboxes != null) {
+                inboxes.add(subscription);
+            }
+            if (filter.isExact() && (jetStream != null || shared.deliversTo(filter.toString()))) {
+                jetStream().subscribed(filter.toString());
+            }
         }
     }
 
@@ -119,6 +158,9 @@ final class NatsSession {
 
     private void end(Subscription subscription) {
         subscription.limitTo(0);
+        if (inboxes != null) {
+            inboxes.remove(subscription);
+        }
         if (bySid.remove(subscription.sid, subscription) && subscription.routed != null) {
             subscription.routed.close();
         }
@@ -126,13 +168,16 @@ final class NatsSession {
 
     /** See {@link RouterSession#synced}. */
     CompletableFuture<Void> synced() {
-        return router.synced();
+        return jetStream == null ? router.synced() : CompletableFuture.allOf(router.synced(), jetStream.synced());
     }
 
     void close() {
         bySid.values().forEach(subscription -> subscription.limitTo(0));
         bySid.clear();
         router.close();
+        if (jetStream != null) {
+            jetStream.close();
+        }
     }
 
     /** Without an error line, as in nats-server: Go's client would not reconnect after one. */
@@ -143,7 +188,9 @@ final class NatsSession {
         connection.close();
     }
 
-    private final class Subscription implements LiveReceiver {
+    private final class Subscription implements LiveReceiver, SubscribedInboxes.Inbox {
+        private final SubjectFilter filter;
+        private final String group;
         private final String sid;
         private final byte[] sidBytes;
         private @Nullable RouterSubscription routed;
@@ -152,7 +199,9 @@ final class NatsSession {
         private long delivered;
         private long messagesMax = Long.MAX_VALUE;
 
-        Subscription(String sid) {
+        Subscription(String sid, SubjectFilter filter, @Nullable String group) {
+            this.filter = filter;
+            this.group = Strings.nullToEmpty(group);
             this.sid = sid;
             this.sidBytes = sid.getBytes(ISO_8859_1);
         }
@@ -171,7 +220,7 @@ final class NatsSession {
 
         @Override
         public boolean receive(LiveMessage message, @Nullable Object sender) {
-            boolean isWanted = options.wantsEcho() || sender != router || JetStreamStub.isAnswer(message);
+            boolean isWanted = options.wantsEcho() || sender != router;
             return isWanted && deliver(MessageFrame.of(message, options.headers()));
         }
 
@@ -195,6 +244,36 @@ final class NatsSession {
                 }
                 return true;
             }
+        }
+
+        @Override
+        public boolean send(MessageFrame frame, boolean isAnswer) {
+            synchronized (output) {
+                if (delivered >= messagesMax || output.hasEnded()) {
+                    return false;
+                }
+                if (isAnswer) {
+                    output.answer(Bytes.concat(frame.head(), sidBytes, frame.tail()));
+                } else {
+                    output.delivery(
+                            Bytes.concat(frame.head(), sidBytes),
+                            List.of(UnsafeByteOperations.unsafeWrap(frame.tail())));
+                }
+                if (++delivered == messagesMax) {
+                    connection.execute(() -> end(this));
+                }
+                return true;
+            }
+        }
+
+        @Override
+        public SubjectFilter filter() {
+            return filter;
+        }
+
+        @Override
+        public String group() {
+            return group;
         }
 
         @Override

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.HostAndPort;
 import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.protocols.nats.jetstream.JetStream;
 import java.util.List;
 
 /**
@@ -37,13 +38,14 @@ record ServerInfo(
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("server_id", clusterId + "-" + nodeId)
-                .put("server_name", "holdfast-" + nodeId)
+                .put("server_name", JetStream.serverName(nodeId))
                 .put("version", VERSION)
                 .put("proto", 1)
                 .put("go", "none")
                 .put("host", own.getHost())
                 .put("port", own.getPort())
                 .put("headers", true)
+                .put("jetstream", true)
                 .put("max_payload", payloadBytesMax)
                 .put("client_id", clientId)
                 .put("client_ip", connection.socket().address().replace("[", "").replace("]", ""))

@@ -3,7 +3,7 @@ package io.holdfast.protocols.nats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.protocols.nats.ClientOptions.HeaderSupport;
+import io.holdfast.protocols.nats.headers.HeaderSupport;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.subject.Subject;

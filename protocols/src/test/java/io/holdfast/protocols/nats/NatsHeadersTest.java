@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.protocols.nats.ClientOptions.HeaderSupport;
+import io.holdfast.protocols.nats.headers.HeaderSupport;
+import io.holdfast.protocols.nats.headers.NatsHeaders;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.RecordHeader;
 import java.util.ArrayList;

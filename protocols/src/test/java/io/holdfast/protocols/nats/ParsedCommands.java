@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.protocols.nats.ClientOptions.HeaderSupport;
+import io.holdfast.protocols.nats.headers.HeaderSupport;
+import io.holdfast.protocols.nats.headers.NatsHeaders;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.subject.Subject;
 import io.netty.buffer.ByteBuf;
@@ -103,5 +104,10 @@ final class ParsedCommands implements NatsParser.Commands {
     @Override
     public void pong() {
         lines.add("pong");
+    }
+
+    @Override
+    public void askJetStream(String subject, Subject replyTo, byte[] payload) {
+        publishInvalid(subject, "for JetStream");
     }
 }

@@ -50,7 +50,7 @@ public class NatsServerRunner {
             return this;
         }
 
-        /** The server has no JetStream anyway: some tests ask for it, and use only core NATS. */
+        /** Each server has JetStream. */
         public Builder jetstream(boolean ignored) {
             return this;
         }

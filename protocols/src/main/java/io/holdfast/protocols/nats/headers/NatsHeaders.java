@@ -1,11 +1,10 @@
-package io.holdfast.protocols.nats;
+package io.holdfast.protocols.nats.headers;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Utf8;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.protocols.nats.ClientOptions.HeaderSupport;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.RecordHeader;
 import java.util.AbstractList;
@@ -26,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * CR LF
  * </pre>
  */
-final class NatsHeaders {
-    static final int BLOCK_BYTES_MAX = 64 << 10;
+public final class NatsHeaders {
+    public static final int BLOCK_BYTES_MAX = 64 << 10;
     /** The header of a record that keeps the rest of the first line. */
-    static final String STATUS = "holdfast-nats-status";
+    public static final String STATUS = "holdfast-nats-status";
 
     private static final String MESSAGE_ID = "Nats-Msg-Id";
     private static final String VERSION = "NATS/1.0";
@@ -64,7 +63,7 @@ final class NatsHeaders {
     }
 
     /** @throws Refusal if the block is malformed or too large. Some clients drop their connection when they get a malformed one */
-    static List<RecordHeader> parse(byte[] block) {
+    public static List<RecordHeader> parse(byte[] block) {
         if (block.length > BLOCK_BYTES_MAX) {
             throw Refusal.invalid("send at most " + BLOCK_BYTES_MAX + " bytes of headers, not " + block.length);
         }
@@ -121,7 +120,7 @@ final class NatsHeaders {
     }
 
     /** Null if the message goes without a block. */
-    static byte @Nullable [] write(List<RecordHeader> headers, HeaderSupport support) {
+    public static byte @Nullable [] write(List<RecordHeader> headers, HeaderSupport support) {
         if (support == HeaderSupport.NONE) {
             return null;
         }
@@ -146,7 +145,7 @@ final class NatsHeaders {
     }
 
     /** Whether no client gets a block for them. */
-    static boolean isAbsent(List<RecordHeader> headers) {
+    public static boolean isAbsent(List<RecordHeader> headers) {
         return !(headers instanceof Received) && headers.isEmpty();
     }
 

@@ -19,6 +19,13 @@ final class OriginalServer {
         List<String> command =
                 new ArrayList<>(List.of(program, "-c", file.toString(), "-a", "127.0.0.1", "-p", "" + needs.port()));
         command.addAll(needs.arguments());
+        if (needs.option("cluster")
+                .or(() -> needs.option("jetstream"))
+                .or(() -> needs.option("operator"))
+                .isEmpty()) {
+            command.addAll(
+                    List.of("-js", "-sd", Files.createTempDirectory("jetstream").toString()));
+        }
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         BufferedReader log = process.inputReader(UTF_8);
         boolean isReady = log.lines().peek(System.err::println).anyMatch(line -> line.endsWith("Server is ready"));

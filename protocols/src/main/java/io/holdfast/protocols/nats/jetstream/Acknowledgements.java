@@ -1,0 +1,175 @@
+package io.holdfast.protocols.nats.jetstream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.util.Durations;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.Outcome;
+import io.holdfast.v1.QueueServiceGrpc;
+import io.holdfast.v1.SettleRequest;
+import io.holdfast.v1.Settlement;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the acknowledgements of one connection into settlements. Those that arrive during a call share the next one. On the event loop. */
+final class Acknowledgements {
+    static final String PREFIX = "$JS.ACK.";
+    static final String NEXT = "+NXT";
+    private static final int BATCH_MAX = 4_096;
+
+    /** Memory is counted for so many at a time. */
+    private static final int COUNTED = 64;
+
+    private static final int SETTLEMENT_BYTES = 100;
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final JetStream jetStream;
+    private final CommandConnection connection;
+    private final Consumer<LiveMessage> replies;
+
+    /** The newest batch of each consumer, until it is applied. */
+    private final Map<ConsumerName, Batch> batches = new HashMap<>();
+
+    private static final class Batch {
+        private final SettleRequest.Builder request = SettleRequest.newBuilder();
+        private final Map<Integer, Subject> confirmations = new HashMap<>();
+        private final CompletableFuture<Void> applied = new CompletableFuture<>();
+
+        /** Completes when the messages that were given back so far are ready again. */
+        private CompletableFuture<Void> returned = DONE;
+
+        private @Nullable ConsumerDeclaration consumer;
+        private boolean isSent;
+    }
+
+    Acknowledgements(JetStream jetStream, CommandConnection connection, Consumer<LiveMessage> replies) {
+        this.jetStream = jetStream;
+        this.connection = connection;
+        this.replies = replies;
+    }
+
+    /**
+     * @param replyTo gets an empty message when a majority has the acknowledgement on disk
+     * @return false if no such queue group is known
+     */
+    boolean received(ConsumerName name, long sequence, String body, @Nullable Subject replyTo) {
+        Batch last = batches.get(name);
+        ConsumerDeclaration consumer = last != null && last.consumer != null && !last.isSent
+                ? last.consumer
+                : Optional.ofNullable(jetStream.findConsumer(connection.context(), name))
+                        .map(jetStream::declaration)
+                        .orElse(null);
+        if (consumer == null) {
+            return false;
+        }
+        Settlement.Builder settlement = Settlement.newBuilder().setOffset(sequence - 1);
+        if (body.isEmpty()
+                || body.equals("+ACK")
+                || body.equals("+OK")
+                || body.startsWith(NEXT)
+                || body.startsWith("+TERM")) {
+            settlement
+                    .setOutcome(Outcome.OUTCOME_ACCEPT)
+                    .setCumulative(consumer.text("ack_policy").equals("all"));
+        } else if (body.startsWith("-NAK")) {
+            settlement
+                    .setOutcome(Outcome.OUTCOME_RETRY)
+                    .setDelay(Durations.fromNanos(
+                            delayNanos(body.substring("-NAK".length()).trim())));
+        } else if (body.equals("+WPI")) {
+            settlement.setOutcome(Outcome.OUTCOME_EXTEND);
+        } else {
+            return true;
+        }
+        add(name, settlement.build(), replyTo);
+        Objects.requireNonNull(batches.get(name)).consumer = consumer;
+        return true;
+    }
+
+    /** As in nats-server, a malformed delay is none. */
+    private static long delayNanos(String text) {
+        try {
+            long nanos = text.startsWith("{")
+                    ? ApiJson.unsigned(ApiJson.parse(text.getBytes(UTF_8)), "delay")
+                    : GoDurations.parse(text);
+            return Math.min(nanos, ConsumerDeclaration.DELAY_NANOS_MAX);
+        } catch (ApiError malformed) {
+            return 0;
+        }
+    }
+
+    void add(ConsumerName name, Settlement settlement, @Nullable Subject replyTo) {
+        Batch batch = batches.get(name);
+        if (batch == null || batch.isSent || batch.request.getSettlementsCount() == BATCH_MAX) {
+            batch = follow(name, batch);
+        }
+        int place = batch.request.getSettlementsCount();
+        batch.request.addSettlements(settlement);
+        if (replyTo != null) {
+            batch.confirmations.put(place, replyTo);
+        }
+        if (settlement.getOutcome() == Outcome.OUTCOME_RETRY || settlement.getOutcome() == Outcome.OUTCOME_RELEASE) {
+            batch.returned = batch.applied;
+        }
+        if (place % COUNTED == COUNTED - 1) {
+            connection.holdUntil(batch.applied, COUNTED * SETTLEMENT_BYTES);
+        }
+        if (place == BATCH_MAX - 1) {
+            connection.pauseUntil(batch.applied);
+        }
+    }
+
+    private Batch follow(ConsumerName name, @Nullable Batch before) {
+        Batch batch = new Batch();
+        batch.returned = before == null ? DONE : before.returned;
+        batches.put(name, batch);
+        RequestContext context =
+                connection.context().until(new CompletableFuture<>()); // a client may close right after its last one
+        (before == null ? DONE : before.applied)
+                .thenComposeAsync(
+                        ok -> {
+                            batch.isSent = true;
+                            return jetStream.call(
+                                    context,
+                                    QueueServiceGrpc.getSettleMethod(),
+                                    batch.request
+                                            .setTopic(name.topic())
+                                            .setGroup(name.group())
+                                            .build());
+                        },
+                        connection.loop())
+                .whenCompleteAsync(
+                        (settled, failure) -> {
+                            batches.remove(name, batch);
+                            batch.confirmations.forEach((place, replyTo) -> {
+                                // Some clients take any answer for a success.
+                                if (failure == null
+                                        && !settled.getResults(place).hasError()) {
+                                    replies.accept(Replies.of(replyTo, ""));
+                                }
+                            });
+                            batch.applied.complete(null);
+                        },
+                        connection.loop());
+        return batch;
+    }
+
+    /** Completes when those of a consumer have their results: all, or only those that give a message back. Never fails. */
+    CompletableFuture<Void> applied(ConsumerName name, boolean all) {
+        Batch last = batches.get(name);
+        return last == null ? DONE : all ? last.applied : last.returned;
+    }
+
+    CompletableFuture<Void> applied() {
+        return CompletableFuture.allOf(
+                batches.values().stream().map(batch -> batch.applied).toArray(CompletableFuture[]::new));
+    }
+}

@@ -1,0 +1,204 @@
+package io.holdfast.protocols.nats.jetstream;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordHeader;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.Delivery;
+import io.holdfast.v1.StoredRecord;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the demand of one connection into calls for one consumer, one at a time, and their records into messages. On the event loop. */
+final class ConsumerFeed {
+    static final String DELETED = "409 Consumer Deleted";
+    private static final long TICK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    final ConsumerSource source;
+    final Demand demand;
+    private final CommandConnection connection;
+    private final ClientInboxes inboxes;
+    private final ConsumerName name;
+    private final String topic;
+    private final String ackPrefix;
+    private final Runnable onClosed;
+
+    /** Cancels the take that is under way; null without one. */
+    private @Nullable CompletableFuture<Void> take;
+
+    private @Nullable ScheduledFuture<?> timer;
+    private boolean isInCall;
+    private long usedNanos = System.nanoTime();
+    private boolean hasFailed;
+    private boolean isClosed;
+    private long lastNumber;
+    private long lastSequence;
+
+    ConsumerFeed(
+            CommandConnection connection,
+            ClientInboxes inboxes,
+            ConsumerName name,
+            ConsumerSource source,
+            Demand demand,
+            Runnable onClosed) {
+        this.connection = connection;
+        this.inboxes = inboxes;
+        this.name = name;
+        this.source = source;
+        this.demand = demand;
+        this.onClosed = onClosed;
+        topic = name.topic();
+        ackPrefix = Acknowledgements.PREFIX + name.tokens() + ".";
+    }
+
+    /** Call it when the demand, the subscriptions or the consumer have changed. */
+    void proceed() {
+        ConsumerDeclaration consumer = isClosed ? null : source.declaration();
+        if (consumer == null) {
+            close(DELETED);
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        RecordHeader[] heartbeat = {
+            Replies.header("Nats-Last-Consumer", lastNumber), Replies.header("Nats-Last-Stream", lastSequence)
+        };
+        long dueNanos =
+                demand.tick(consumer, hasFailed || connection.output().hasManyAnswers() ? null : heartbeat, nowNanos);
+        proceedWithin(Longs.constrainToRange(dueNanos, TICK_NANOS_MIN, TICK_NANOS_MAX));
+        if (demand.isOver()) {
+            interrupt();
+            if (take == null) {
+                close(null);
+            }
+            return;
+        }
+        Demand.Limits limits = take == null ? demand.begin(consumer, nowNanos) : null;
+        if (limits != null) {
+            take(consumer, limits);
+        }
+        long threshold = consumer.number("inactive_threshold");
+        if (!isInCall && threshold > 0 && nowNanos - usedNanos > threshold / 4) {
+            usedNanos = nowNanos;
+            source.keepAlive(connection.context());
+        }
+    }
+
+    private void proceedWithin(long nanos) {
+        if (timer != null && timer.getDelay(TimeUnit.NANOSECONDS) <= nanos) {
+            return;
+        }
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        timer = connection
+                .socket()
+                .channel()
+                .eventLoop()
+                .schedule(
+                        () -> {
+                            timer = null;
+                            proceed();
+                        },
+                        nanos,
+                        TimeUnit.NANOSECONDS);
+    }
+
+    /** Ends the wait of the take. */
+    void interrupt() {
+        if (take != null) {
+            take.complete(null);
+        }
+    }
+
+    private void take(ConsumerDeclaration consumer, Demand.Limits limits) {
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
+        take = cancelled;
+        // After a failure, heartbeats must resume as soon as the consumer works.
+        Demand.Limits asked = hasFailed ? new Demand.Limits(limits.messages(), limits.bytes(), 0) : limits;
+        connection
+                .deliverResult(
+                        context -> {
+                            isInCall = true;
+                            return source.take(context.until(cancelled), asked);
+                        },
+                        taken -> taken.stream()
+                                .mapToLong(Delivery::getSerializedSize)
+                                .sum(),
+                        taken -> send(taken, consumer.flag("headers_only"), cancelled.isDone()))
+                .whenComplete((ok, failure) -> {
+                    take = null;
+                    isInCall = false;
+                    usedNanos = System.nanoTime();
+                    hasFailed = failure != null && !cancelled.isDone();
+                    if (hasFailed) {
+                        failed(Errors.refusal(failure));
+                    } else {
+                        proceed();
+                    }
+                });
+    }
+
+    private void send(List<Delivery> taken, boolean isHeadersOnly, boolean wasInterrupted) {
+        long nowNanos = System.nanoTime();
+        int sent = 0;
+        while (!isClosed && sent < taken.size() && demand.offer(message(taken.get(sent), isHeadersOnly), nowNanos)) {
+            lastNumber = taken.get(sent).getNumber();
+            lastSequence = taken.get(sent++).getRecord().getOffset() + 1;
+        }
+        connection.socket().countDelivered(sent);
+        source.sent(taken, sent);
+        demand.end(taken.isEmpty() && !wasInterrupted, nowNanos);
+    }
+
+    /** Only failures count as earlier deliveries: no client has seen a message that was released. */
+    private LiveMessage message(Delivery delivery, boolean isHeadersOnly) {
+        StoredRecord stored = delivery.getRecord();
+        ByteString value = stored.getRecord().getValue();
+        List<RecordHeader> headers = Replies.headers(stored);
+        if (isHeadersOnly) {
+            headers.add(Replies.header("Nats-Msg-Size", value.size()));
+        }
+        String ack = ackPrefix + (delivery.getFailureCount() + 1) + "." + (stored.getOffset() + 1) + "."
+                + delivery.getNumber() + "." + Timestamps.toNanos(stored.getAppendTime()) + "." + delivery.getPending();
+        return new LiveMessage(
+                Subject.parse(Replies.subject(stored, topic)),
+                Subject.parse(ack),
+                new LogRecord(0, null, isHeadersOnly ? null : value.toByteArray(), headers));
+    }
+
+    /** After other failures the demand stays, and the next tick asks again. */
+    private void failed(Refusal why) {
+        switch (why.reason()) {
+            case ERROR_REASON_GROUP_NOT_FOUND, ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED ->
+                close(DELETED);
+            case ERROR_REASON_PERMISSION_DENIED, ERROR_REASON_UNAUTHENTICATED -> {
+                inboxes.refuse(JetStreamSession.PULL + name.tokens(), why);
+                close(null);
+            }
+            default -> {}
+        }
+    }
+
+    /** @param status for the waiting pulls; null for none */
+    void close(@Nullable String status) {
+        if (!isClosed) {
+            isClosed = true;
+            interrupt();
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            demand.close(status);
+            onClosed.run();
+        }
+    }
+}
