@@ -7,7 +7,6 @@ import io.holdfast.consensus.compaction.Compactions;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.TableQuestion;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.StreamCommand;
 import io.holdfast.internal.v1.StreamRefusal;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,14 +43,16 @@ public final class ReplicaStream implements ReplicaComponent {
 
     private final Replica replica;
     private final LongFunction<@Nullable TopicRow> topics;
+    private final Predicate<TopicRow> isReadOnly;
 
     /** Null until the node knows the topic. */
     private volatile @Nullable Boolean isStream;
 
     /** @param topics finds a topic by its id */
-    public ReplicaStream(Replica replica, LongFunction<@Nullable TopicRow> topics) {
+    public ReplicaStream(Replica replica, LongFunction<@Nullable TopicRow> topics, Predicate<TopicRow> isReadOnly) {
         this.replica = replica;
         this.topics = topics;
+        this.isReadOnly = isReadOnly;
     }
 
     public boolean isStream() {
@@ -68,7 +70,7 @@ public final class ReplicaStream implements ReplicaComponent {
             return null;
         }
         StreamConfig.Builder config = topic.getConfig().getStream().toBuilder().clearJetstreamJson();
-        if (Mirrors.isReadOnly(topic)) {
+        if (isReadOnly.test(topic)) {
             config.clearRecordsMax().clearBytesMax().clearAgeMax().clearFirstOffset();
         }
         return StreamRules.newBuilder()
