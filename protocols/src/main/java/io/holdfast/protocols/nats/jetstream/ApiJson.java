@@ -18,6 +18,7 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Set;
@@ -132,7 +133,8 @@ final class ApiJson {
 
     /** In RFC 3339. An absent time is the zero of Go. */
     static String time(Timestamp time) {
-        return Timestamps.toString(time.equals(Timestamp.getDefaultInstance()) ? Timestamps.MIN_VALUE : time);
+        Timestamp shown = time.equals(Timestamp.getDefaultInstance()) ? Timestamps.MIN_VALUE : time;
+        return Instant.ofEpochSecond(shown.getSeconds(), shown.getNanos()).toString();
     }
 
     static String now() {

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the acknowledgements of one connection into settlements. Those that arrive during a call share the next one. On the event loop. */
-final class Acknowledgements {
+final class ConsumerAcks {
     static final String PREFIX = "$JS.ACK.";
     static final String NEXT = "+NXT";
     private static final int BATCH_MAX = 4_096;
@@ -50,7 +50,7 @@ final class Acknowledgements {
         private boolean isSent;
     }
 
-    Acknowledgements(JetStream jetStream, CommandConnection connection, Consumer<LiveMessage> replies) {
+    ConsumerAcks(JetStream jetStream, CommandConnection connection, Consumer<LiveMessage> replies) {
         this.jetStream = jetStream;
         this.connection = connection;
         this.replies = replies;

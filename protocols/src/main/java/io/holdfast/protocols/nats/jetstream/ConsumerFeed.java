@@ -58,7 +58,7 @@ final class ConsumerFeed {
         this.demand = demand;
         this.onClosed = onClosed;
         topic = name.topic();
-        ackPrefix = Acknowledgements.PREFIX + name.tokens() + ".";
+        ackPrefix = ConsumerAcks.PREFIX + name.tokens() + ".";
     }
 
     /** Call it when the demand, the subscriptions or the consumer have changed. */

@@ -27,7 +27,7 @@ final class ConsumerFeeds {
     private final CommandConnection connection;
     private final ClientInboxes inboxes;
     private final OrderedConsumers ordered;
-    private final Acknowledgements acknowledgements;
+    private final ConsumerAcks acknowledgements;
     private final String member;
     private final Map<ConsumerName, ConsumerFeed> feeds = new HashMap<>();
     private @Nullable ScheduledFuture<?> expiry;
@@ -38,7 +38,7 @@ final class ConsumerFeeds {
             CommandConnection connection,
             ClientInboxes inboxes,
             OrderedConsumers ordered,
-            Acknowledgements acknowledgements) {
+            ConsumerAcks acknowledgements) {
         this.jetStream = jetStream;
         this.connection = connection;
         this.inboxes = inboxes;

@@ -200,11 +200,15 @@ final class ConsumerRequests {
             return !consumer.isDurable()
                     && !consumer.hasAcks()
                     && stream.retention() == SettledRetention.SETTLED_RETENTION_KEEP
-                    && (consumer.isPush()
-                            ? consumer.flag("flow_control")
-                                    && (consumer.flag("mem_storage")
-                                            || inboxes.isSubscribed(consumer.deliverSubject(), ""))
-                            : consumer.flag("mem_storage"));
+                    && (consumer.isPush() ? isPushedToCreator() : consumer.flag("mem_storage"));
+        }
+
+        /** jnats lists the keys of a bucket without flow control. */
+        private boolean isPushedToCreator() {
+            boolean listsKeys = consumer.flag("headers_only") && consumer.starts("last_per_subject");
+            return inboxes.isSubscribed(consumer.deliverSubject(), "")
+                    ? consumer.flag("flow_control") || listsKeys
+                    : consumer.flag("flow_control") && consumer.flag("mem_storage");
         }
 
         private QueueConfig.Builder settings(long lastPerSubjectUntil) {

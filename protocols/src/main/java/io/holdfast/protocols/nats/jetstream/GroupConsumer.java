@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupConsumer implements ConsumerSource {
     private final JetStream jetStream;
     private final CommandConnection connection;
-    private final Acknowledgements acknowledgements;
+    private final ConsumerAcks acknowledgements;
     private final ConsumerName name;
     private final PollRequest poll;
     private final boolean hasAcks;
@@ -28,7 +28,7 @@ final class GroupConsumer implements ConsumerSource {
     GroupConsumer(
             JetStream jetStream,
             CommandConnection connection,
-            Acknowledgements acknowledgements,
+            ConsumerAcks acknowledgements,
             ConsumerName name,
             QueueGroup group,
             String member) {

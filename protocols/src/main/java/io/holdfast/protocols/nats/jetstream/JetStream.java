@@ -47,7 +47,7 @@ public final class JetStream {
     public static boolean serves(String subject) {
         return subject.startsWith("$JS.")
                 && (subject.startsWith(JetStreamSession.API)
-                        || subject.startsWith(Acknowledgements.PREFIX)
+                        || subject.startsWith(ConsumerAcks.PREFIX)
                         || subject.startsWith(PushDemand.FLOW_CONTROL));
     }
 

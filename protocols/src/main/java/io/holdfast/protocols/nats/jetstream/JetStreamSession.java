@@ -41,7 +41,7 @@ public final class JetStreamSession {
     private final ClientInboxes inboxes;
     private final RouterSession router;
     private final OrderedConsumers ordered;
-    private final Acknowledgements acknowledgements;
+    private final ConsumerAcks acknowledgements;
     private final ConsumerFeeds feeds;
     private final StreamPublisher publisher;
     private final StreamRequests streams;
@@ -64,7 +64,7 @@ public final class JetStreamSession {
         this.inboxes = inboxes;
         this.router = router;
         ordered = new OrderedConsumers(connection.socket());
-        acknowledgements = new Acknowledgements(jetStream, connection, this::answer);
+        acknowledgements = new ConsumerAcks(jetStream, connection, this::answer);
         feeds = new ConsumerFeeds(jetStream, connection, inboxes, ordered, acknowledgements);
         publisher = new StreamPublisher(jetStream, connection, router, this::answer);
         streams = new StreamRequests(jetStream, ordered);
@@ -86,7 +86,7 @@ public final class JetStreamSession {
             return;
         }
         List<String> tokens = TOKENS.splitToList(subject);
-        if (subject.startsWith(Acknowledgements.PREFIX) && tokens.size() == ACK_TOKENS) {
+        if (subject.startsWith(ConsumerAcks.PREFIX) && tokens.size() == ACK_TOKENS) {
             acknowledge(
                     new ConsumerName(tokens.get(2), tokens.get(3)),
                     Longs.tryParse(tokens.get(5)),
@@ -98,7 +98,7 @@ public final class JetStreamSession {
     }
 
     private void acknowledge(ConsumerName name, @Nullable Long sequence, String body, @Nullable Subject replyTo) {
-        boolean pulls = body.startsWith(Acknowledgements.NEXT);
+        boolean pulls = body.startsWith(ConsumerAcks.NEXT);
         boolean isKnown = sequence != null
                 && sequence > 0
                 && acknowledgements.received(name, sequence, body, pulls ? null : replyTo);
@@ -107,7 +107,7 @@ public final class JetStreamSession {
                     feeds.pull(
                             name,
                             replyTo,
-                            body.substring(Acknowledgements.NEXT.length()).trim()),
+                            body.substring(ConsumerAcks.NEXT.length()).trim()),
                     body.length());
         } else if (replyTo != null && !isKnown) {
             answer(ordered.find(name) == null ? Replies.status(replyTo, "503") : Replies.of(replyTo, ""));
