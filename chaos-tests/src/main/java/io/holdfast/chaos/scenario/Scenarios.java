@@ -12,6 +12,7 @@ import static io.holdfast.chaos.environment.Ability.SYNCS;
 import io.holdfast.chaos.environment.Wire;
 import io.holdfast.chaos.workload.AmqpWorkload;
 import io.holdfast.chaos.workload.KafkaWorkload;
+import io.holdfast.chaos.workload.KeyValueWorkload;
 import io.holdfast.chaos.workload.LogShape;
 import io.holdfast.chaos.workload.LogWorkload;
 import io.holdfast.chaos.workload.MatrixWorkload;
@@ -35,7 +36,7 @@ public final class Scenarios {
     private static final int SMALL_DISK_MEBIBYTES = 160;
 
     private static final Workload.Maker[] ALL_PROTOCOLS = {
-        AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new
+        AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, MatrixWorkload::new, KeyValueWorkload::new
     };
 
     private static final List<Scenario> ALL = List.of(
@@ -81,7 +82,7 @@ public final class Scenarios {
                             "leaders, a minority or a majority are suspended for longer than elections and leases last",
                             ProcessScripts::pauses,
                             PROCESSES)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new),
+                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new, KeyValueWorkload::new),
             Scenario.of(
                     "pause-then-kill",
                     "a suspended leader continues at the moment when its successor is killed",

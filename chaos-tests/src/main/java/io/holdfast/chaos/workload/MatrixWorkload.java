@@ -3,6 +3,7 @@ package io.holdfast.chaos.workload;
 import io.holdfast.chaos.check.MatrixLedger.Plan;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Rollback;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  */
 public final class MatrixWorkload extends Workload {
     static final String TOPIC = "matrix";
+    static final String STREAM_TOPIC = "matrix-stream";
     static final int PARTITIONS = 2;
     static final Duration TIMEOUT = Duration.ofSeconds(10);
     static final Duration POLL = Duration.ofMillis(200);
@@ -46,6 +48,11 @@ public final class MatrixWorkload extends Workload {
     private static final String NO_HOME = "free";
     /** Without a home, a message of NATS is stored for queues, but is live for sessions. */
     private static final String LIVE = "live";
+
+    /** Only with the first topic's name. The home is a stream, which takes no transactions. */
+    private static final String STREAM = "stream";
+
+    private static final String STREAM_PREFIX = TOPIC + "." + STREAM;
 
     private static final long BROKEN_MS = 500;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -72,33 +79,36 @@ public final class MatrixWorkload extends Workload {
         MqttMatrixClients mqtt = new MqttMatrixClients(environment);
         TextMatrixClients text = new TextMatrixClients(environment);
 
-        addPublisher("producer", grpc::produce, HOME);
-        addPublisher("kafka", kafka::produce, HOME);
+        addPublisher("producer", grpc::produce, HOME, STREAM);
+        addPublisher("kafka", kafka::produce, HOME, STREAM);
         addPublisher("pubsub", grpc::publishByPubSub, HOME);
-        addPublisher("http-record", text::postRecords, HOME);
-        addPublisher("http-message", text::postMessages, HOME, NO_HOME);
-        addPublisher("subject", grpc::publishToSubjects, HOME, NO_HOME);
-        addPublisher("amqp-confirm", amqp::publishWithConfirms, HOME, NO_HOME);
+        addPublisher("http-record", text::postRecords, HOME, STREAM);
+        addPublisher("http-message", text::postMessages, HOME, NO_HOME, STREAM);
+        addPublisher("subject", grpc::publishToSubjects, HOME, NO_HOME, STREAM);
+        addPublisher("amqp-confirm", amqp::publishWithConfirms, HOME, NO_HOME, STREAM);
         addPublisher("amqp-tx", amqp::publishInTransactions, HOME, NO_HOME);
-        addPublisher("stomp", text::sendByStomp, HOME, NO_HOME);
-        addPublisher("mqtt-1", mqtt.publisher(MqttQoS.AT_LEAST_ONCE), HOME, NO_HOME);
-        addPublisher("mqtt-2", mqtt.publisher(MqttQoS.EXACTLY_ONCE), HOME, NO_HOME);
-        addPublisher("nats", text::publishByNats, HOME, LIVE);
+        addPublisher("stomp", text::sendByStomp, HOME, NO_HOME, STREAM);
+        addPublisher("mqtt-1", mqtt.publisher(MqttQoS.AT_LEAST_ONCE), HOME, NO_HOME, STREAM);
+        addPublisher("mqtt-2", mqtt.publisher(MqttQoS.EXACTLY_ONCE), HOME, NO_HOME, STREAM);
+        addPublisher("nats", text::publishByNats, HOME, LIVE, STREAM);
+        publishers.add(new MatrixPublisher(this, "jetstream", List.of(STREAM_PREFIX), text::publishByJetStream));
 
         addLasting("log", kafka.consumer(), HOME);
         addLasting("group", grpc.queueGroup(), HOME);
         addLasting("pubsub", grpc.subscription(), HOME);
-        addLasting("session", mqtt.session("matrix-session", MqttQoS.EXACTLY_ONCE, FIRST_TOPIC), HOME, NO_HOME);
+        addLasting("jetstream", text.pullConsumer(), STREAM);
+        addLasting("session", mqtt.session("matrix-session", MqttQoS.EXACTLY_ONCE, FIRST_TOPIC), HOME, NO_HOME, STREAM);
         addLasting(
                 "shared",
                 mqtt.session("matrix-shared", MqttQoS.AT_LEAST_ONCE, List.of("$share/matrix/" + TOPIC)),
                 HOME,
-                NO_HOME);
-        addLasting("queue", amqp.queue("matrix-queue", FIRST_TOPIC), HOME, NO_HOME, LIVE);
-        addLasting("stomp", text.durableSubscription(), HOME, NO_HOME, LIVE);
-        addLasting("ttl", new DeadLetterDestination.Expiry(amqp), HOME, NO_HOME, LIVE);
-        addLasting("delay", new DeadLetterDestination.Delay(amqp), HOME, NO_HOME, LIVE);
-        addLasting("reject", new DeadLetterDestination.Rejection(amqp), HOME, NO_HOME, LIVE);
+                NO_HOME,
+                STREAM);
+        addLasting("queue", amqp.queue("matrix-queue", FIRST_TOPIC), HOME, NO_HOME, LIVE, STREAM);
+        addLasting("stomp", text.durableSubscription(), HOME, NO_HOME, LIVE, STREAM);
+        addLasting("ttl", new DeadLetterDestination.Expiry(amqp), HOME, NO_HOME, LIVE, STREAM);
+        addLasting("delay", new DeadLetterDestination.Delay(amqp), HOME, NO_HOME, LIVE, STREAM);
+        addLasting("reject", new DeadLetterDestination.Rejection(amqp), HOME, NO_HOME, LIVE, STREAM);
         addChanging(
                 "new-queue",
                 n -> amqp.queue("matrix-queue-" + n, FIRST_TOPIC),
@@ -119,10 +129,17 @@ public final class MatrixWorkload extends Workload {
     }
 
     private void addPublisher(String name, MatrixPublisher.Connector connector, String... kinds) {
+        List<String> homes = new ArrayList<>();
         for (String kind : kinds) {
-            String row = kind.equals(HOME) ? name : name + ", no home";
-            publishers.add(new MatrixPublisher(this, row, prefixes(BOTH_TOPICS, kind), connector));
+            switch (kind) {
+                case HOME -> homes.addAll(prefixes(BOTH_TOPICS, HOME));
+                case STREAM -> homes.add(STREAM_PREFIX);
+                default ->
+                    publishers.add(
+                            new MatrixPublisher(this, name + ", no home", prefixes(BOTH_TOPICS, kind), connector));
+            }
         }
+        publishers.add(new MatrixPublisher(this, name, homes, connector));
     }
 
     private void addLasting(String name, MatrixDestination destination, String... kinds) {
@@ -130,7 +147,9 @@ public final class MatrixWorkload extends Workload {
     }
 
     private void addChanging(String name, IntFunction<MatrixDestination> destinations, List<String> prefixes) {
-        consumers.add(new MatrixConsumer(this, name, prefixes, true, destinations));
+        List<String> all =
+                Stream.concat(prefixes.stream(), Stream.of(STREAM_PREFIX)).toList();
+        consumers.add(new MatrixConsumer(this, name, all, true, destinations));
     }
 
     private static List<String> prefixes(List<String> topics, String... kinds) {
@@ -140,7 +159,7 @@ public final class MatrixWorkload extends Workload {
     }
 
     static String topicOf(String subject) {
-        return subject.substring(0, subject.indexOf('.'));
+        return subject.startsWith(STREAM_PREFIX) ? STREAM_TOPIC : subject.substring(0, subject.indexOf('.'));
     }
 
     @Override
@@ -150,6 +169,10 @@ public final class MatrixWorkload extends Workload {
                     topic,
                     TopicConfig.builder().partitions(PARTITIONS).subjects(List.of(topic, topic + "." + HOME + ".>")));
         }
+        createTopic(
+                STREAM_TOPIC,
+                TopicConfig.builder().partitions(1).subjects(List.of(STREAM_PREFIX + ".>")).stream(
+                        StreamConfig.builder().build()));
         consumeUntil(MatrixConsumer::isCreated);
     }
 

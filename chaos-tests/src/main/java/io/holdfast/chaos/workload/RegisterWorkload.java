@@ -39,10 +39,6 @@ public final class RegisterWorkload extends Workload {
     private static final int PARTITIONS = 2;
     private static final int OFFSETS = 20_000;
     private static final int CLIENTS = 3;
-    private static final int OPERATIONS_PER_KEY = 60;
-    /** Each write with an unknown result doubles the number of states that the checker must consider. */
-    private static final int UNKNOWN_PER_KEY_MAX = 8;
-
     private static final int GROUPS_AHEAD = 4;
     private static final Duration JOIN = Duration.ofMillis(100);
     private static final int JOINS_MAX = 50;
@@ -50,11 +46,9 @@ public final class RegisterWorkload extends Workload {
     private static final long TIMEOUT_MS = 4000;
 
     private final NodeConnections nodes;
-    private final AtomicLong operations = new AtomicLong();
+    private final RegisterKeys keys = new RegisterKeys();
     private final AtomicLong nextValue = new AtomicLong(1);
     private int groups;
-    private long unknownKey = -1;
-    private int unknownWrites;
 
     public RegisterWorkload(Environment environment, Path folder, long beganNanos, long seed) throws IOException {
         super(TOPIC, environment, folder, beganNanos, seed);
@@ -119,15 +113,6 @@ public final class RegisterWorkload extends Workload {
         return true;
     }
 
-    /** Records a write with an unknown result. After some of them, clients continue with the next key. */
-    private synchronized void unknown(long number) {
-        unknownWrites = number == unknownKey ? unknownWrites + 1 : 1;
-        unknownKey = number;
-        if (unknownWrites >= UNKNOWN_PER_KEY_MAX) {
-            operations.accumulateAndGet((number + 1) * OPERATIONS_PER_KEY, Math::max);
-        }
-    }
-
     @Override
     public void start() {
         for (int c = 0; c < CLIENTS; c++) {
@@ -140,7 +125,7 @@ public final class RegisterWorkload extends Workload {
 
         @Override
         public void take(Random random) {
-            long number = operations.getAndIncrement() / OPERATIONS_PER_KEY;
+            long number = keys.next();
             String group = "group-" + number / PARTITIONS;
             int partition = (int) (number % PARTITIONS);
             if (!hasGroup(number / PARTITIONS)) {
@@ -151,7 +136,7 @@ public final class RegisterWorkload extends Workload {
             var stub = anyNode(random);
             if (random.nextInt(3) == 0) {
                 if (write(stub, key, group, partition) == Type.INFO) {
-                    unknown(number);
+                    keys.unknown(number);
                 }
             } else {
                 read(stub, key, group, partition);
@@ -227,7 +212,7 @@ public final class RegisterWorkload extends Workload {
     public void readAll() {
         User last = new User();
         Random random = new Random(0);
-        for (long number = 0; number <= operations.get() / OPERATIONS_PER_KEY; number++) {
+        for (long number = 0; number <= keys.current(); number++) {
             String group = "group-" + number / PARTITIONS;
             int partition = (int) (number % PARTITIONS);
             last.read(anyNode(random), group + "/" + partition, group, partition);

@@ -1,6 +1,7 @@
 package io.holdfast.chaos.workload;
 
 import static io.holdfast.chaos.workload.MatrixWorkload.POLL;
+import static io.holdfast.chaos.workload.MatrixWorkload.STREAM_TOPIC;
 import static io.holdfast.chaos.workload.MatrixWorkload.TIMEOUT;
 import static io.holdfast.chaos.workload.MatrixWorkload.TOPIC;
 import static io.holdfast.chaos.workload.MatrixWorkload.topicOf;
@@ -15,12 +16,14 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** The clients of HTTP, NATS and STOMP in the matrix. */
 final class TextMatrixClients {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String CONSUMER = "puller";
     private static final String CONNECT = "CONNECT\naccept-version:1.2\nhost:/\n\n";
     private static final String SUBSCRIBE = "SUBSCRIBE\nid:matrix\ndestination:/topic/" + TOPIC
             + ".#\ndurable:true\nauto-delete:false\nack:client-individual\n";
@@ -67,6 +70,37 @@ final class TextMatrixClients {
                 socket.await("PONG", "INFO", "PING");
             });
         }
+    }
+
+    void publishByJetStream(int node, Traffic traffic) throws Exception {
+        try (JetStreamSocket socket = new JetStreamSocket(environment.natsAddress(node))) {
+            traffic.sendWith(socket::request);
+        }
+    }
+
+    MatrixDestination pullConsumer() {
+        return new MatrixDestination() {
+            @Override
+            public void create(int node) throws IOException {
+                try (JetStreamSocket socket = new JetStreamSocket(environment.natsAddress(node))) {
+                    Map<String, ?> config =
+                            Map.of("durable_name", CONSUMER, "ack_policy", "explicit", "ack_wait", TIMEOUT.toNanos());
+                    socket.request(
+                            "$JS.API.CONSUMER.CREATE." + STREAM_TOPIC + "." + CONSUMER,
+                            JSON.writeValueAsString(Map.of("stream_name", STREAM_TOPIC, "config", config)));
+                }
+            }
+
+            @Override
+            public void receive(int node, Inbox inbox) throws IOException {
+                try (JetStreamSocket socket = new JetStreamSocket(environment.natsAddress(node))) {
+                    while (inbox.wantsMore()) {
+                        socket.fetch(STREAM_TOPIC, CONSUMER, inbox::add);
+                        Workload.pause(POLL.toMillis());
+                    }
+                }
+            }
+        };
     }
 
     void sendByStomp(int node, Traffic traffic) throws Exception {

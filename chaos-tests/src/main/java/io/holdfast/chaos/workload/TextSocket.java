@@ -60,7 +60,7 @@ final class TextSocket implements AutoCloseable {
         }
     }
 
-    private String read() throws IOException {
+    String read() throws IOException {
         StringBuilder frame = new StringBuilder();
         for (int next = in.read(); next != frameEnd; next = in.read()) {
             if (next < 0) {
