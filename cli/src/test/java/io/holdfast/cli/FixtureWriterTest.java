@@ -96,6 +96,28 @@ class FixtureWriterTest {
     }
 
     @Test
+    void writeStreams() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("streams"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level >= 3) {
+                    new StoredStreams(client).write("checkpoint");
+                    node.stop(PATIENCE);
+                    cluster.start(PATIENCE);
+                    new StoredStreams(client).write("log");
+                    keepWithBackup(node, level, "streams");
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
+    @Test
     void writeLetters() throws Exception {
         LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("letters"), 1, List.of());
         cluster.setClassPath(classPath);

@@ -164,6 +164,20 @@ class FixturesTest {
     }
 
     @Test
+    void shouldOpenStreamsAndRestoreTheirBackup() throws Exception {
+        List<String> topics = List.of("checkpoint", "log");
+        try (Node node = OneNode.start(unzip(3, "ratis-streams"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            topics.forEach(new StoredStreams(client)::assertKept);
+            topics.forEach(client.topics()::delete);
+
+            CommandRun.output("backup", "restore", unzip(3, "streams-backup").toString(), "-a", node.address());
+
+            topics.forEach(new StoredStreams(client)::assertKept);
+        }
+    }
+
+    @Test
     void shouldSendTheLettersOfDeletedQueuesFromACheckpointAndTheLog() throws Exception {
         try (Node node = OneNode.start(unzip(3, "ratis-letters"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
