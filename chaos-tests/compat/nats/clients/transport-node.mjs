@@ -2,7 +2,6 @@
 // in a cluster. The script asks for that server to be stopped, and prints "passed" at its end. It asks the second address for JetStream.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { jetstreamManager } from '@nats-io/jetstream';
 import { connect, headers } from '@nats-io/transport-node';
 
 const patience = { timeout: 120_000 };
@@ -56,12 +55,6 @@ async function answersRequests() {
   await assert.rejects(client.request('node.nobody', '', patience), (error) => error.isNoResponders());
 }
 
-async function hasNoJetStream() {
-  const asking = await connect({ servers: process.argv[3] });
-  await assert.rejects(jetstreamManager(asking, patience), { message: /^jetstream (is )?not enabled$/ });
-  await asking.close();
-}
-
 async function reconnected(connection) {
   for await (const status of connection.status()) {
     if (status.type === 'reconnect') return;
@@ -87,7 +80,7 @@ async function movesToAnotherServer() {
 await passesHeaders();
 await sharesWorkAndDrains();
 await answersRequests();
-await hasNoJetStream();
+await import('./jetstream.mjs');
 await movesToAnotherServer();
 await Promise.all([client.close(), service.close()]);
 console.log('passed');

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"log"
 	"os"
@@ -22,7 +21,7 @@ func main() {
 	passesHeaders(client, service)
 	sharesWorkAndDrains(client)
 	answersRequests(client, service)
-	hasNoJetStream()
+	usesJetStream()
 	movesToAnotherServer(client, service)
 	fmt.Println("passed")
 }
@@ -76,13 +75,6 @@ func answersRequests(client, service *nats.Conn) {
 	equal(string(must(client.Request("go.shout", []byte("hello"), patience)).Data), "hello!")
 	_, err := client.Request("go.nobody", nil, patience)
 	equal(err, nats.ErrNoResponders)
-}
-
-func hasNoJetStream() {
-	asking := must(nats.Connect(os.Args[2]))
-	defer asking.Close()
-	_, err := must(asking.JetStream()).AccountInfo()
-	equal(errors.Is(err, nats.ErrJetStreamNotEnabled), true)
 }
 
 func movesToAnotherServer(client, service *nats.Conn) {

@@ -14,8 +14,6 @@ import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.TopicConfig;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener.Events;
-import io.nats.client.JetStreamManagement;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamStatusException;
 import io.nats.client.Message;
 import io.nats.client.Options;
@@ -165,19 +163,6 @@ class NatsIT {
                 .cause()
                 .isInstanceOf(JetStreamStatusException.class)
                 .hasMessageContaining("503");
-    }
-
-    @Test
-    void shouldSayThatJetStreamIsNotEnabled() throws Exception {
-        Connection asking = nats.connect(cluster.natsAddress(1), Options.Builder::noEcho);
-        Connection watching = connect(1);
-        watching.subscribe("*.API.>");
-        watching.flush(PATIENCE);
-        JetStreamManagement streams = asking.jetStreamManagement(
-                JetStreamOptions.builder().requestTimeout(PATIENCE).build());
-
-        assertThatThrownBy(streams::getAccountStatistics).hasMessage("jetstream not enabled [10076]");
-        assertThatThrownBy(streams::getStreamNames).hasMessage("jetstream not enabled [10076]");
     }
 
     @Test

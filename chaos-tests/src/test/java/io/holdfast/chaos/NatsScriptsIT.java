@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * NATS's clients for Node.js and Go. The programs in {@code compat/nats/clients} check headers, queue groups, drain, requests, the absence
- * of JetStream, and the move to another node. Each runs on nats-server first, which shows that it expects the right things.
+ * NATS's clients for Node.js and Go. The programs in {@code compat/nats/clients} check headers, queue groups, drain, requests,
+ * JetStream, and the move to another node. Each runs on nats-server first, which shows that it expects the right things.
  */
 class NatsScriptsIT {
     private static final Path PROGRAMS = Path.of("compat/nats/clients").toAbsolutePath();
@@ -34,7 +35,12 @@ class NatsScriptsIT {
         assumeTrue(Files.exists(GO_PATH.resolve("src/github.com/nats-io/nats.go")), "needs " + need);
         String program = folder.resolve("client").toString();
         ProcessBuilder build = new ProcessBuilder(
-                "go", "build", "-o", program, PROGRAMS.resolve("go/main.go").toString());
+                "go",
+                "build",
+                "-o",
+                program,
+                PROGRAMS.resolve("go/main.go").toString(),
+                PROGRAMS.resolve("go/jetstream.go").toString());
         build.environment().put("GO111MODULE", "off");
         build.environment().put("GOPATH", GO_PATH.toString());
         try (StartedProgram compiler = StartedProgram.start(build, folder, need)) {
@@ -45,13 +51,19 @@ class NatsScriptsIT {
     }
 
     private void runOnBoth(List<String> program) throws Exception {
-        // In a cluster, nats-server does not answer requests for JetStream at all.
-        try (NatsServer single = NatsServer.start(folder);
+
+        try (NatsServer single = NatsServer.startJetStream(folder);
                 NatsServer staying = NatsServer.startCluster(folder);
                 NatsServer stopping = staying.startPeer(folder)) {
             run(program, stopping.address(), single.address(), stopping::close);
         }
         try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.NATS))) {
+            try (HoldfastClient client = cluster.connect()) {
+                RunningCluster.await(
+                        "feature level 3",
+                        RunningCluster.PATIENCE,
+                        () -> client.cluster().describe().featureLevel() >= 3);
+            }
             run(program, cluster.natsAddress(3), cluster.natsAddress(1), () -> cluster.stop(3));
             cluster.passed();
         }

@@ -18,6 +18,10 @@ record NatsServer(StartedProgram program) implements AutoCloseable {
         return start(folder, List.of());
     }
 
+    static NatsServer startJetStream(Path folder) throws IOException {
+        return start(folder, List.of("--jetstream", "--store_dir=" + folder));
+    }
+
     static NatsServer startCluster(Path folder) throws IOException {
         return start(folder, IN_CLUSTER);
     }

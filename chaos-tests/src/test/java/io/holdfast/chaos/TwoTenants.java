@@ -41,7 +41,7 @@ abstract class TwoTenants extends HealthyCluster {
         }
     }
 
-    private static void administer(String command) {
+    static void administer(String command) {
         List<String> words = new ArrayList<>(Splitter.on(' ').splitToList(command.replace("'", "")));
         words.addAll(List.of("--address", cluster.address(NODE)));
         words.addAll(List.of(

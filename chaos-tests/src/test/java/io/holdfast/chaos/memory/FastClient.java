@@ -15,6 +15,8 @@ import io.holdfast.v1.DescribeQueueGroupRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueuePartition;
+import io.holdfast.v1.StreamConfig;
+import io.holdfast.v1.StreamConsumerConfig;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicServiceGrpc;
 import java.util.Collection;
@@ -28,6 +30,7 @@ final class FastClient {
 
     final ProtocolClients clients;
     private final ManagedChannel api;
+    private final boolean isStream;
     private volatile boolean isWaiting;
     private volatile long longestMs;
     private volatile String lastRefusal = "none";
@@ -37,6 +40,11 @@ final class FastClient {
         this.api = cluster.channel(NODE);
         TopicConfig.Builder config =
                 TopicConfig.newBuilder().addSubjects(clients.topic).setMaxMessageBytes(17 << 20);
+        isStream = protocol == ServedProtocol.JETSTREAM;
+        if (isStream) {
+            await("feature level 3", PATIENCE, () -> admin.cluster().describe().featureLevel() >= 3);
+            config.setStream(StreamConfig.getDefaultInstance());
+        }
         TopicServiceGrpc.newBlockingStub(api)
                 .createTopic(CreateTopicRequest.newBuilder()
                         .setName(clients.topic)
@@ -50,6 +58,9 @@ final class FastClient {
         CreateQueueGroupRequest.Builder request = CreateQueueGroupRequest.newBuilder()
                 .setTopic(clients.topic)
                 .setConfig(QueueConfig.newBuilder().setUnlimitedFailures(true));
+        if (isStream) {
+            request.getConfigBuilder().setStreamConsumer(StreamConsumerConfig.getDefaultInstance());
+        }
         names.forEach(name -> QueueGroupServiceGrpc.newBlockingStub(api)
                 .createQueueGroup(request.setName(name).build()));
     }

@@ -14,6 +14,7 @@ enum ServedProtocol {
     STOMP(SlowStomp::new, 16),
     MQTT(SlowMqtt::new, 1),
     NATS(SlowNats::new, 1),
+    JETSTREAM(SlowJetStream::new, 1),
     PUBSUB(SlowPubSub::new, 10);
 
     /** The limits include names and headers. */

@@ -71,6 +71,7 @@ final class TestQueues implements QueuePolicies {
                 "t",
                 new GroupFilter(subjects, ""),
                 BacklogPolicy.of(backlog.build()),
+                null,
                 HeldKeys.NONE);
     }
 

@@ -1,0 +1,228 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.nats.client.KeyValue;
+import io.nats.client.Message;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** JetStream where it meets the other protocols, the command line, backups and mirrors. */
+@Tag("both-engines")
+class JetStreamIT {
+    private static MirrorSite site;
+    private static MirrorSite other;
+
+    private final NatsClients nats = new NatsClients();
+
+    @BeforeAll
+    static void start() throws IOException {
+        site = new MirrorSite(EmbeddedCluster.startWith(3, List.of(RunningCluster.NATS, RunningCluster.KAFKA)));
+        other = new MirrorSite(EmbeddedCluster.startWith(1, List.of(RunningCluster.NATS)));
+    }
+
+    @AfterAll
+    static void stop() {
+        site.close();
+        other.close();
+    }
+
+    @AfterEach
+    void disconnect() throws InterruptedException {
+        nats.close();
+    }
+
+    private JetStreamUser user(MirrorSite at, int node, String stream) throws Exception {
+        return new JetStreamUser(nats.connect(at.cluster().natsAddress(node)), stream);
+    }
+
+    @Test
+    void shouldShareAStreamWithKafka() throws Exception {
+        JetStreamUser user = user(site, 1, "shared").create("");
+        user.publish("abc");
+        user.call("STREAM.MSG.DELETE.@", "seq:2");
+        await("the removal from the log", PATIENCE, () -> site.values("shared").size() == 2);
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", site.cluster().kafkaAddress(1), "auto.offset.reset", "earliest");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            producer.send(new ProducerRecord<>("shared", "d")).get();
+            consumer.assign(List.of(new TopicPartition("shared", 0)));
+            List<String> read = new ArrayList<>();
+            await("three records", PATIENCE, () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(one -> read.add(one.offset() + one.value()));
+                return read.size() >= 3;
+            });
+            assertThat(read).containsExactly("0a", "2c", "3d");
+        }
+        user.consumer("c", "");
+        assertThat(user.work("c", 3)).containsExactly(1L, 3L, 4L);
+    }
+
+    @Test
+    void shouldShowWhoHoldsAMessageAndTakeItsAcknowledgementAtAnyNode() throws Exception {
+        JetStreamUser user = user(site, 2, "held").create("");
+        user.consumer("packer", "ack_wait:600000000000");
+        user.publish("ab");
+        Message held = user.fetch("packer", 1).get(0);
+
+        assertThat(site.run(0, "explain held/0@0")).contains("packer", "leased");
+        assertThat(site.run(0, "queue describe held packer")).contains("nats");
+        user.connection().close();
+        JetStreamUser next = user(site, 3, "held");
+        assertThat(next.connection().request(held.getReplyTo(), null, PATIENCE)).isNotNull();
+        assertThat(site.run(0, "consume held --queue packer").lines()).containsExactly("b");
+        assertThat(next.info("packer", "ack_floor/stream_seq")).isEqualTo(2);
+    }
+
+    @Test
+    void shouldCompareAndSetFromTheCommandLine() throws Exception {
+        site.run(0, "topic create stock --stream --subjects stock.> --retain-per-subject 2");
+        assertThat(site.run(0, "stream append stock stock.a one").strip()).isEqualTo("0");
+        site.run(1, "stream append stock stock.a late");
+        site.run(0, "stream append stock stock.a two --after 0");
+        site.run(0, "stream append stock stock.a three --after 1");
+        site.run(0, "stream delete stock 2");
+        site.run(1, "stream delete stock 0");
+
+        assertThat(site.run(0, "stream get stock stock.a")).contains("two");
+        assertThat(user(site, 1, "stock").messages()).isEqualTo(1);
+        assertThat(site.run(0, "stream purge stock stock.*")).contains("deleted 1 ");
+        assertThat(site.run(0, "stream describe stock")).containsPattern("0 +0 +0 +3 +3");
+    }
+
+    @Test
+    void shouldLetOneOfManyWritersWinEachRevision() throws Exception {
+        KeyValue counter = user(site, 1, "counter").createBucket(config -> config);
+        counter.put("n", 0);
+        List<FutureTask<Void>> writers = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            KeyValue bucket = user(site, 1 + i % 3, "counter").bucket();
+            writers.add(started(() -> {
+                for (int won = 0; won < 10; ) {
+                    var seen = bucket.get("n");
+                    Throwable lost = catchThrowable(
+                            () -> bucket.update("n", Long.toString(seen.getValueAsLong() + 1), seen.getRevision()));
+                    if (lost == null) {
+                        won++;
+                    } else {
+                        assertThat(lost).hasMessageContaining("10071");
+                    }
+                }
+                return null;
+            }));
+        }
+        for (FutureTask<Void> writer : writers) {
+            writer.get();
+        }
+        assertThat(counter.get("n").getValueAsLong()).isEqualTo(60);
+    }
+
+    private static FutureTask<Void> started(Callable<Void> work) {
+        FutureTask<Void> task = new FutureTask<>(work);
+        new Thread(task).start();
+        return task;
+    }
+
+    @Test
+    void shouldRestoreWhatAStreamHadAtItsSecondBackup(@TempDir Path folder) throws Exception {
+        JetStreamUser user = user(site, 1, "saved").create("max_msgs_per_subject:1");
+        user.consumer("c", "");
+        user.publish("abcdxyz");
+        user.work("c", 1);
+        AtomicBoolean isSaved = new AtomicBoolean();
+        FutureTask<Void> load = started(() -> {
+            while (!isSaved.get()) {
+                user.publish("xyz");
+            }
+            return null;
+        });
+        try {
+            site.run(0, "backup create " + folder);
+            user.call("STREAM.MSG.DELETE.@", "seq:3");
+            site.run(0, "backup create " + folder);
+        } finally {
+            isSaved.set(true);
+        }
+        load.get();
+        other.run(0, "backup restore " + folder + " --topic saved");
+
+        JetStreamUser restored = user(other, 1, "saved");
+        assertThat(restored.messages()).isEqualTo(6);
+        assertThat(restored.fetch("c", 5))
+                .extracting(one -> new String(one.getData(), UTF_8))
+                .containsExactlyInAnyOrder("b", "d", "x", "y", "z");
+        restored.publish("a");
+        assertThat(restored.messages()).isEqualTo(6);
+    }
+
+    @Test
+    void shouldMirrorRemovalsAndConsumers() throws Exception {
+        JetStreamUser user = user(site, 1, "copied").create("max_msgs_per_subject:1");
+        JetStreamUser copy = user(other, 1, "copied");
+        user.consumer("c", "");
+        user.publish("abcd");
+        try (var mirror = other.mirror(site, "copied")) {
+            other.awaitEqual(site, "copied");
+            user.work("c", 1);
+            user.call("STREAM.MSG.DELETE.@", "seq:2");
+            user.publish("c");
+            await("the removals", PATIENCE, () -> other.values("copied").equals(List.of("a", "d", "c")));
+            assertThat(copy.ask("STREAM.PURGE.@", "").toString()).contains("read-only mirror");
+            other.promote(site, "copied");
+        }
+        assertThat(copy.work("c", 2)).containsExactly(4L, 5L);
+        copy.publish("a");
+        assertThat(copy.messages()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            STREAM.CREATE.a       | name:'b'                                                    | 10056
+            STREAM.CREATE.a       | name:'a',max_msgs:'many'                                    | 10025
+            STREAM.CREATE.a       | name:'a',subjects:['a..b']                                  | 10052
+            STREAM.CREATE.a       | name:'a',mirror:{name:'@'}                                  | mirror
+            STREAM.CREATE.a       | name:'a',republish:{dest:'b'}                               | republish
+            STREAM.CREATE.@       | name:'@',max_msgs:1                                         | 10058
+            STREAM.MSG.GET.@      | seq:9223372036854775807                                     | 10037
+            STREAM.MSG.GET.@      | seq:-1                                                      | 10025
+            STREAM.PURGE.@        | seq:1,keep:1                                                | 10003
+            CONSUMER.INFO.@.c     | ""                                                          | 10014
+            CONSUMER.CREATE.@.c   | stream_name:'@'                                             | 10078
+            CONSUMER.CREATE.@.c   | stream_name:'@',config:{deliver_policy:'by_start_sequence'} | 10094
+            CONSUMER.CREATE.@.c   | stream_name:'@',config:{replay_policy:'original'}           | replay
+            """)
+    void shouldRefuseBadRequests(String call, String fields, String error) throws Exception {
+        assertThat(user(site, 1, "strict")
+                        .create("")
+                        .ask(call, fields)
+                        .path("error")
+                        .toString())
+                .contains(error);
+    }
+}
