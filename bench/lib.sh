@@ -187,12 +187,13 @@ compare_deliveries() {
   say "wrote $out"
 }
 
-# start_gateway PREFIX USUAL_PORT: starts $nodes nodes. Sets pids, and servers: the addresses of a protocol, each after PREFIX.
+# start_gateway PREFIX USUAL_PORT [FOLDER PORT]: starts $nodes nodes. Sets pids, and servers: a protocol's addresses, each after PREFIX.
 start_gateway() {
-  rm -rf "$work/holdfast"
-  holdfast up --optimize --dir "$work/holdfast" --port 21400 --nodes "$nodes" > "$work/up.log" 2>&1 || { cat "$work/up.log" >&2; exit 1; }
+  rm -rf "${work:?}/${3:-holdfast}"
+  holdfast up --optimize --dir "$work/${3:-holdfast}" --port "${4:-21400}" --nodes "$nodes" > "$work/up.log" 2>&1 ||
+    { cat "$work/up.log" >&2; exit 1; }
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
-  servers=$(for i in $(seq "$nodes"); do echo "${1}127.0.0.1:$(($2 + 13990 + 10 * i))"; done | paste -sd, -)
+  servers=$(for i in $(seq "$nodes"); do echo "${1}127.0.0.1:$(($2 + ${4:-21400} - 7410 + 10 * i))"; done | paste -sd, -)
 }
 
 stop_deliveries() {

@@ -46,6 +46,16 @@ final class Rounds {
                 (client.cpuMs() - clientMs) * 1e3 / messages);
     }
 
+    /** Waits for up to half a minute, so that the compilers and the cleaning of one system do not slow the next one. */
+    void awaitIdle() throws InterruptedException {
+        long usedMs = Long.MAX_VALUE;
+        for (int i = 0; i < 60 && usedMs > 100; i++) {
+            long before = servers.cpuMs();
+            Thread.sleep(500);
+            usedMs = servers.cpuMs() - before;
+        }
+    }
+
     /** The ratios refer to the first variant. */
     void compare(String title, List<String> variants, Load load) throws Exception {
         Map<String, List<Sample>> samples = new LinkedHashMap<>();
