@@ -28,8 +28,8 @@ final class SlowJetStream extends ProtocolClients {
     Map<String, Script> readers(String group, String member) {
         String inbox = "_INBOX." + topic + "." + group + "." + member;
         String ordered =
-                "{'stream_name':'%s','config':{'deliver_subject':'%s','ack_policy':'none','max_deliver':1,'mem_storage':true,'num_replicas':1}}"
-                        .formatted(topic, inbox);
+                "{'stream_name':'%s','config':{'deliver_subject':'%s','ack_policy':'none','mem_storage':true,%s}}"
+                        .formatted(topic, inbox, "'flow_control':true,'idle_heartbeat':5000000000");
         return Map.of(
                 "pull", script(inbox, request("$JS.API.CONSUMER.MSG.NEXT." + topic + "." + group, inbox, "1000000")),
                 "ordered",

@@ -113,7 +113,7 @@ final class RowCache<K, V> {
         return ENTRY_BYTES + codec.heapBytes.applyAsInt(row);
     }
 
-    /** The first rows with a prefix, from a key on. Some can be empty. There are no further ones if the result has less than {@code max}. */
+    /** The first rows with a prefix, from a key on. Some can be empty. Fewer than {@code max} are all that there are. */
     NavigableMap<byte[], V> scan(byte[] prefix, byte[] from, int max) throws IOException {
         NavigableMap<byte[], V> found = new TreeMap<>(Arrays::compareUnsigned);
         rows.scan(rowKey(prefix), rowKey(from), (key, value) -> {
