@@ -14,10 +14,6 @@ record NatsServer(StartedProgram program) implements AutoCloseable {
     private static final List<String> IN_CLUSTER = List.of("--cluster_name=test", "--cluster=nats://127.0.0.1:-1");
 
     /** @param folder for its log */
-    static NatsServer start(Path folder) throws IOException {
-        return start(folder, List.of());
-    }
-
     static NatsServer startJetStream(Path folder) throws IOException {
         return start(folder, List.of("--jetstream", "--store_dir=" + folder));
     }

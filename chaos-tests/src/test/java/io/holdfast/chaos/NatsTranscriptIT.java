@@ -35,7 +35,7 @@ class NatsTranscriptIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
-        original = NatsServer.start(folder);
+        original = NatsServer.startJetStream(folder);
         node = EmbeddedNode.start();
     }
 
