@@ -139,8 +139,8 @@ final class ConsumerFeed {
                     take = null;
                     isInCall = false;
                     usedNanos = System.nanoTime();
-                    hasFailed = failure != null && !cancelled.isDone();
-                    if (hasFailed) {
+                    hasFailed = false;
+                    if (failure != null && !cancelled.isDone()) {
                         failed(Errors.refusal(failure));
                     } else {
                         proceed();
@@ -185,7 +185,9 @@ final class ConsumerFeed {
                 inboxes.refuse(JetStreamSession.PULL + name.tokens(), why);
                 close(null);
             }
-            default -> {}
+            // The consumer works, so heartbeats go on, and the next take waits for memory as long.
+            case ERROR_REASON_OVERLOADED -> {}
+            default -> hasFailed = true;
         }
     }
 

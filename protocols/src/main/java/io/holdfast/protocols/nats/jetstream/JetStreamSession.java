@@ -46,6 +46,7 @@ public final class JetStreamSession {
     private final StreamPublisher publisher;
     private final StreamRequests streams;
     private final MessageRequests messages;
+    private final GetWindow gets;
     private final ConsumerRequests consumers;
     private int requests;
     private CompletableFuture<Void> room = new CompletableFuture<>();
@@ -68,7 +69,8 @@ public final class JetStreamSession {
         feeds = new ConsumerFeeds(jetStream, connection, inboxes, ordered, acknowledgements);
         publisher = new StreamPublisher(jetStream, connection, router, this::answer);
         streams = new StreamRequests(jetStream, ordered);
-        messages = new MessageRequests(jetStream);
+        gets = new GetWindow(connection.loop());
+        messages = new MessageRequests(jetStream, gets::found);
         consumers = new ConsumerRequests(jetStream, ordered, feeds, inboxes, connection.loop());
     }
 
@@ -124,11 +126,12 @@ public final class JetStreamSession {
         count(
                 switch (parts.group(1)) {
                     case "CONSUMER.MSG.NEXT" -> feeds.pull(name, replyTo, new String(body, UTF_8).trim());
+                    case "STREAM.MSG.GET" -> gets.run(() -> call(operation(parts.group(1), name, ""), replyTo, body));
                     case "DIRECT.GET" ->
-                        reply(
+                        gets.run(() -> reply(
                                 context -> messages.getDirect(
                                         context, name.stream(), Strings.nullToEmpty(parts.group(3)), body, replyTo),
-                                failure -> MessageRequests.directFailure(failure, replyTo));
+                                failure -> MessageRequests.directFailure(failure, replyTo)));
                     default ->
                         call(operation(parts.group(1), name, Strings.nullToEmpty(parts.group(5))), replyTo, body);
                 },
@@ -253,6 +256,7 @@ public final class JetStreamSession {
     }
 
     public void close() {
+        gets.close();
         feeds.close();
     }
 }

@@ -19,6 +19,7 @@ import io.holdfast.v1.StreamServiceGrpc;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** Answers the requests that get and delete messages. Any thread. */
 final class MessageRequests {
@@ -26,9 +27,12 @@ final class MessageRequests {
     private static final int USUAL_BYTES = 8 << 10;
 
     private final JetStream jetStream;
+    private final LongConsumer foundBytes;
 
-    MessageRequests(JetStream jetStream) {
+    /** @param foundBytes learns the size of what each get has found */
+    MessageRequests(JetStream jetStream, LongConsumer foundBytes) {
         this.jetStream = jetStream;
+        this.foundBytes = foundBytes;
     }
 
     private CompletableFuture<Optional<StoredRecord>> find(RequestContext context, String topic, JsonNode request) {
@@ -55,9 +59,12 @@ final class MessageRequests {
                         context,
                         StreamServiceGrpc.getFindRecordsMethod(),
                         (isBySubject ? find.addSubjects(last + next) : find).build())
-                .thenApply(found -> found.getRecordsList().stream()
-                        .filter(record -> isBySubject || !time.isEmpty() || record.getOffset() + 1 == sequence)
-                        .findAny());
+                .thenApply(found -> {
+                    foundBytes.accept(found.getSerializedSize());
+                    return found.getRecordsList().stream()
+                            .filter(record -> isBySubject || !time.isEmpty() || record.getOffset() + 1 == sequence)
+                            .findAny();
+                });
     }
 
     CompletableFuture<ObjectNode> get(RequestContext context, String name, JsonNode request) {
