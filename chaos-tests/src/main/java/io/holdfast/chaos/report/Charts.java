@@ -53,7 +53,8 @@ final class Charts {
             chart.getStyler().setLegendPosition(LegendPosition.OutsideE);
             chart.getStyler().setXAxisMin(0.0);
             chart.getStyler().setXAxisMax(outcome.seconds());
-            outcome.samples().forEach((workload, samples) -> addSeries(chart, outcome, workload, samples, point));
+            outcome.progress()
+                    .forEach((workload, progress) -> addSeries(chart, outcome, workload, progress.samples(), point));
             ByteArrayOutputStream svg = new ByteArrayOutputStream();
             VectorGraphicsEncoder.saveVectorGraphic(chart, svg, VectorGraphicsFormat.SVG);
             String text = svg.toString(StandardCharsets.UTF_8);

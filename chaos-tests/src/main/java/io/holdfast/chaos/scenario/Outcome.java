@@ -1,7 +1,6 @@
 package io.holdfast.chaos.scenario;
 
 import io.holdfast.chaos.check.Verdict;
-import io.holdfast.chaos.workload.Workload.Sample;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +11,8 @@ import java.util.Map;
  * @param environment name of the environment
  * @param problems reasons of a failure that the checkers do not report; empty if there are none
  * @param verdicts results of the checkers, by history
- * @param samples acknowledged operations by workload
+ * @param progress by workload
  * @param beganNanos start of the run, on the clock of the samples
- * @param stoppedNanos when the first workloads were stopped
  */
 public record Outcome(
         Scenario scenario,
@@ -24,11 +22,10 @@ public record Outcome(
         double seconds,
         List<String> problems,
         Map<String, List<Verdict>> verdicts,
-        Map<String, List<Sample>> samples,
+        Map<String, Progress> progress,
         List<Run.Fault> faults,
         List<Integer> nodes,
-        long beganNanos,
-        long stoppedNanos) {
+        long beganNanos) {
 
     public boolean isPassed() {
         return problems.isEmpty()
@@ -55,16 +52,9 @@ public record Outcome(
      * acknowledgement to the end of the workload.
      */
     public double longestGapSeconds() {
-        return samples.values().stream().mapToDouble(this::longestGap).max().orElse(0);
-    }
-
-    private double longestGap(List<Sample> ofOne) {
-        long longest = 0;
-        long last = ofOne.isEmpty() ? beganNanos : ofOne.get(0).endedNanos();
-        for (Sample sample : ofOne) {
-            longest = Math.max(longest, sample.endedNanos() - last);
-            last = sample.endedNanos();
-        }
-        return Math.max(longest, stoppedNanos - last) / 1e9;
+        return progress.values().stream()
+                .mapToDouble(Progress::longestGapSeconds)
+                .max()
+                .orElse(0);
     }
 }

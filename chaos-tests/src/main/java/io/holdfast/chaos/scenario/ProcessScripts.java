@@ -5,6 +5,9 @@ import java.util.List;
 
 /** Scripts in which processes are killed, stopped or suspended. */
 final class ProcessScripts {
+    /** On a small machine, no majority runs during a series. */
+    private static final int KILLS_IN_SERIES = 8;
+
     private ProcessScripts() {}
 
     static void kills(Run run) throws Exception {
@@ -48,10 +51,13 @@ final class ProcessScripts {
 
     static void killsWhileStarting(Run run) throws Exception {
         while (run.goesOn()) {
-            int node = run.anyNode();
-            run.kill(node);
-            run.startSoon(node);
-            run.calm(1, 3);
+            for (int kills = 0; kills < KILLS_IN_SERIES; kills++) {
+                int node = run.anyNode();
+                run.kill(node);
+                run.startSoon(node);
+                run.calm(1, 3);
+            }
+            run.awaitProgress(Scenarios.PROGRESS);
         }
     }
 

@@ -17,7 +17,6 @@ import io.holdfast.chaos.workload.SubjectWorkload;
 import io.holdfast.chaos.workload.TableWorkload;
 import io.holdfast.chaos.workload.TransactionWorkload;
 import io.holdfast.chaos.workload.Workload;
-import io.holdfast.chaos.workload.Workload.Sample;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +36,6 @@ import java.util.function.Consumer;
 public final class Runner {
     private static final Duration START_PATIENCE = Duration.ofMinutes(4);
     private static final int OPERATIONS_BEFORE = 20;
-    private static final int OPERATIONS_MIN = 30;
 
     private final Layout layout;
     private final long seed;
@@ -102,7 +100,6 @@ public final class Runner {
         }
         List<String> problems = new ArrayList<>();
         List<Run.Fault> faults;
-        long stopped;
         try (HoldfastClient client = HoldfastClient.connect(environment.clients())) {
             atOnce(workloads, Workload::prepare, problems);
             if (!problems.isEmpty()) {
@@ -121,9 +118,6 @@ public final class Runner {
                     attempt(problems, run::mend) && goesOn && workloads.stream().noneMatch(Workload::isStopping);
             if (isWorking) {
                 attempt(problems, () -> run.awaitProgress(OPERATIONS_BEFORE));
-            }
-            stopped = System.nanoTime();
-            if (isWorking) {
                 atOnce(workloads, Workload::endWhenEnough, problems);
             }
             List<Workload> silent = atOnce(workloads, Workload::stop, problems);
@@ -141,14 +135,12 @@ public final class Runner {
         }
         double seconds = (System.nanoTime() - began) / 1e9;
         Map<String, List<Verdict>> verdicts = new LinkedHashMap<>();
-        Map<String, List<Sample>> samples = new LinkedHashMap<>();
+        Map<String, Progress> progress = new LinkedHashMap<>();
         for (Workload workload : workloads) {
             verdicts.put(workload.name(), Checkers.check(workload.history().file()));
-            samples.put(workload.name(), workload.samples());
-            if (workload.okCount() < OPERATIONS_MIN) {
-                problems.add(
-                        "no result: only " + workload.okCount() + " operations of " + workload.name() + " succeeded");
-            }
+            Progress own = new Progress(workload.samples(), began, workload.stoppedNanos());
+            progress.put(workload.name(), own);
+            own.shortfall().ifPresent(shortfall -> problems.add("no result: " + workload.name() + " " + shortfall));
         }
         return new Outcome(
                 scenario,
@@ -158,11 +150,10 @@ public final class Runner {
                 seconds,
                 problems,
                 verdicts,
-                samples,
+                progress,
                 faults,
                 environment.nodes(),
-                began,
-                stopped);
+                began);
     }
 
     private interface Attempt {

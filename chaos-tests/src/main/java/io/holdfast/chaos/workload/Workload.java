@@ -39,7 +39,7 @@ public abstract class Workload implements AutoCloseable {
     /** System property: pause of each client after each operation, in milliseconds. Default: 0. */
     public static final String REST_PROPERTY = "holdfast.chaos.rest-ms";
 
-    private static final long REST_MS = Long.getLong(REST_PROPERTY, 0);
+    static final long REST_MS = Long.getLong(REST_PROPERTY, 0);
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
     static final int REPLICAS = 3;
     private static final Duration PREPARE_PATIENCE = Duration.ofMinutes(2);
@@ -55,6 +55,7 @@ public abstract class Workload implements AutoCloseable {
     private final AtomicLong okCount = new AtomicLong();
     private final List<Sample> samples = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean stopping;
+    private volatile long stoppedNanos;
     private volatile @Nullable Throwable broken;
 
     /**
@@ -150,7 +151,7 @@ public abstract class Workload implements AutoCloseable {
     /** The clients then end, and leave the processors to the workloads that need longer. */
     public final void endWhenEnough() {
         awaitEnough();
-        stopping = true;
+        beginToStop();
     }
 
     /** Lets messages wait in the cluster until {@link #rollBack}, if the workload can. */
@@ -177,7 +178,7 @@ public abstract class Workload implements AutoCloseable {
                     try (step) {
                         while (!stopping) {
                             step.take(random);
-                            if (REST_MS > 0) {
+                            if (REST_MS > 0 && !step.isBehind()) {
                                 pause(REST_MS);
                             }
                         }
@@ -195,6 +196,11 @@ public abstract class Workload implements AutoCloseable {
     /** The step that a client repeats. */
     interface Step extends AutoCloseable {
         void take(Random random);
+
+        /** A consumer does not rest while messages wait for it. */
+        default boolean isBehind() {
+            return false;
+        }
 
         @Override
         default void close() {}
@@ -248,6 +254,18 @@ public abstract class Workload implements AutoCloseable {
         }
     }
 
+    private void beginToStop() {
+        if (!stopping) {
+            stoppedNanos = System.nanoTime();
+            stopping = true;
+        }
+    }
+
+    /** When the clients were first told to end. */
+    public final long stoppedNanos() {
+        return stoppedNanos;
+    }
+
     /** Whether the clients should end. */
     public final boolean isStopping() {
         return stopping;
@@ -255,7 +273,7 @@ public abstract class Workload implements AutoCloseable {
 
     /** Stops the clients and waits until they have ended. */
     public final void stop() {
-        stopping = true;
+        beginToStop();
         long deadline = System.nanoTime() + JOIN_PATIENCE.toNanos();
         for (Thread thread : threads) {
             try {
@@ -373,7 +391,7 @@ public abstract class Workload implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        stopping = true;
+        beginToStop();
         threads.forEach(Thread::interrupt);
         client.close();
         history.close();
