@@ -9,29 +9,22 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import javax.net.ssl.SSLContext;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.broker.SslContext;
-import org.apache.qpid.jms.JmsConnectionFactory;
 
 /** Connects clients of JMS and NSQ to the first node of a cluster, with TLS. */
 public record SecuredClients(RunningCluster cluster, SSLContext tls) {
     /** @param namespace empty for the usual one */
     public Connection jms(JmsLibrary library, String namespace, String user, String password) throws JMSException {
-        if (library == JmsLibrary.QPID) {
-            JmsConnectionFactory factory = new JmsConnectionFactory("amqps://" + cluster.amqpAddress(1)
-                    + (namespace.isEmpty() ? "" : "?amqp.vhost=vhost:" + namespace));
-            factory.setSslContext(tls);
-            return factory.createConnection(user, password);
-        }
-        SslContext context = new SslContext();
-        context.setSSLContext(tls);
-        SslContext.setCurrentSslContext(context);
-        try {
-            return new ActiveMQConnectionFactory("ssl://" + cluster.openWireAddress(1))
-                    .createConnection(namespace.isEmpty() ? user : namespace + "\\" + user, password);
-        } finally {
-            SslContext.setCurrentSslContext(null);
-        }
+        return library == JmsLibrary.QPID
+                ? library.connect(
+                        cluster.amqpAddress(1) + (namespace.isEmpty() ? "" : "?amqp.vhost=vhost:" + namespace),
+                        tls,
+                        user,
+                        password)
+                : library.connect(
+                        cluster.openWireAddress(1),
+                        tls,
+                        namespace.isEmpty() ? user : namespace + "\\" + user,
+                        password);
     }
 
     /** It has not logged in. */

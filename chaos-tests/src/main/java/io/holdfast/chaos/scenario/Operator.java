@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Runs commands of {@code holdfast} as processes, on a cluster that is not secured. Their output goes to one file. One thread. */
+/** Runs commands of {@code holdfast} as processes. Their output goes to one file. One thread. */
 final class Operator {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -65,6 +65,10 @@ final class Operator {
                 .put(
                         "HOLDFAST_ADDRESS",
                         environment.nodes().stream().map(environment::address).collect(Collectors.joining(",")));
+        Path certificates = environment.clients().certificates();
+        if (certificates != null) {
+            builder.environment().put("HOLDFAST_CERTIFICATES", certificates.toString());
+        }
         return builder.start();
     }
 }

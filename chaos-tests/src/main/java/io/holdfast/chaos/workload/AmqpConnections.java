@@ -7,8 +7,8 @@ import com.rabbitmq.client.DefaultSaslConfig;
 import com.rabbitmq.client.impl.ForgivingExceptionHandler;
 import io.holdfast.chaos.environment.Environment;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
 
 /** Connects RabbitMQ's Java client to the nodes. A connection that breaks stays broken, so that the history shows it. */
 final class AmqpConnections {
@@ -37,9 +37,9 @@ final class AmqpConnections {
                 // Connections break all the time.
             }
         });
-        Path certificates = environment.clients().certificates();
-        if (certificates != null) {
-            factory.useSslProtocol(WorkloadTls.context(certificates));
+        SSLContext tls = WorkloadTls.context(environment);
+        if (tls != null) {
+            factory.useSslProtocol(tls);
             factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
         }
         return factory.newConnection();

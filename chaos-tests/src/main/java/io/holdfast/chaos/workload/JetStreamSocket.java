@@ -2,6 +2,7 @@ package io.holdfast.chaos.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.chaos.environment.Environment;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.function.LongConsumer;
@@ -20,15 +21,11 @@ final class JetStreamSocket implements AutoCloseable {
     /** The last message of a subject. Without one, the value is null and the sequence is 0. */
     record Last(@Nullable Long value, long sequence) {}
 
-    JetStreamSocket(String address) throws IOException {
-        socket = new TextSocket(address, '\n');
-        try {
-            socket.await("INFO");
-            socket.send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\nSUB " + inbox + " 1\r");
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
+    JetStreamSocket(Environment environment, int node) throws IOException {
+        socket = TextSocket.nats(
+                environment,
+                node,
+                "CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\nSUB " + inbox + " 1");
     }
 
     /** Publishes to a stream or calls the API. Throws if the answer is an error. */

@@ -1,12 +1,17 @@
 package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.environment.Environment;
+import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.SslContext;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The clients of JMS. */
 public enum JmsLibrary {
@@ -24,6 +29,24 @@ public enum JmsLibrary {
     /** @param address host and port, and then the options of a URL, if any */
     public ConnectionFactory factory(String address) {
         return factories.apply(scheme + address);
+    }
+
+    /** Connects with TLS. Without a user, the certificate logs in. */
+    public Connection connect(String address, SSLContext tls, @Nullable String user, @Nullable String password)
+            throws JMSException {
+        if (this == QPID) {
+            JmsConnectionFactory factory = new JmsConnectionFactory("amqps://" + address);
+            factory.setSslContext(tls);
+            return factory.createConnection(user, password);
+        }
+        SslContext context = new SslContext();
+        context.setSSLContext(tls);
+        SslContext.setCurrentSslContext(context);
+        try {
+            return new ActiveMQConnectionFactory("ssl://" + address).createConnection(user, password);
+        } finally {
+            SslContext.setCurrentSslContext(null);
+        }
     }
 
     /** @param options with their question mark, or empty */

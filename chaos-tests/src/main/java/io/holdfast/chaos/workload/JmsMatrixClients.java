@@ -10,14 +10,16 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.io.IOException;
+import javax.net.ssl.SSLContext;
 
 /** The publisher and the durable subscriber of one library of JMS in the matrix. */
 record JmsMatrixClients(Environment environment, JmsLibrary library) implements MatrixDestination {
-    private Connection connect(int node) throws JMSException {
+    private Connection connect(int node) throws JMSException, IOException {
         long ms = MatrixWorkload.TIMEOUT.toMillis();
-        return library.factory(
-                        library.address(environment, node) + "?jms.sendTimeout=" + ms + "&jms.closeTimeout=" + ms)
-                .createConnection();
+        String address = library.address(environment, node) + "?jms.sendTimeout=" + ms + "&jms.closeTimeout=" + ms;
+        SSLContext tls = WorkloadTls.context(environment);
+        return tls == null ? library.factory(address).createConnection() : library.connect(address, tls, null, null);
     }
 
     void publish(int node, MatrixPublisher.Traffic traffic) throws Exception {
@@ -37,14 +39,14 @@ record JmsMatrixClients(Environment environment, JmsLibrary library) implements 
     }
 
     @Override
-    public void create(int node) throws JMSException {
+    public void create(int node) throws JMSException, IOException {
         try (Connection connection = connect(node)) {
             subscribe(connection);
         }
     }
 
     @Override
-    public void receive(int node, MatrixDestination.Inbox inbox) throws JMSException {
+    public void receive(int node, MatrixDestination.Inbox inbox) throws JMSException, IOException {
         try (Connection connection = connect(node)) {
             MessageConsumer consumer = subscribe(connection);
             connection.start();

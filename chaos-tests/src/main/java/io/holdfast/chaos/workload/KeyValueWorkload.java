@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers: the keys of a JetStream bucket, through any node. The history has {@code read}, {@code write} and {@code cas}. No value is
- * written twice, so to expect the sequence of a value is to expect that value. The cluster must not be secured.
+ * written twice, so to expect the sequence of a value is to expect that value.
  */
 public final class KeyValueWorkload extends Workload {
     private static final String STREAM = "KV_chaos";
@@ -63,7 +63,7 @@ public final class KeyValueWorkload extends Workload {
     }
 
     private JetStreamSocket connect(Random random) throws IOException {
-        return new JetStreamSocket(environment().natsAddress(environment().anyNode(random)));
+        return new JetStreamSocket(environment(), environment().anyNode(random));
     }
 
     private JetStreamSocket.Last read(JetStreamSocket socket, long key) throws IOException {

@@ -22,8 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Each protocol that acknowledges publishes, and each kind of durable consumer receives. For {@code MatrixChecker}. The cluster must not be
- * secured.
+ * Each protocol that acknowledges publishes, and each kind of durable consumer receives. For {@code MatrixChecker}.
  *
  * <p>A subject is {@code TOPIC.KIND.NUMBER}, and its first two tokens are its prefix. The topic lists its name and the kind {@code home}.
  * The subjects of the second topic have no lasting consumer, which would hide that a node misses their first binding or session.

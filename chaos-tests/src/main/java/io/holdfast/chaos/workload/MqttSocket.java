@@ -22,8 +22,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.file.Path;
 import java.time.Duration;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +50,9 @@ final class MqttSocket implements AutoCloseable {
 
     /** Returns when the node has accepted the connection. */
     static MqttSocket connect(Environment environment, int node, ConnectBuilder request) throws IOException {
-        Path certificates = environment.clients().certificates();
+        SSLContext tls = WorkloadTls.context(environment);
         MqttSocket opened = new MqttSocket(
-                certificates == null
-                        ? new Socket()
-                        : WorkloadTls.context(certificates).getSocketFactory().createSocket());
+                tls == null ? new Socket() : tls.getSocketFactory().createSocket());
         try {
             opened.logIn(HostAndPort.fromString(environment.mqttAddress(node)), request);
             return opened;

@@ -2,6 +2,7 @@ package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.environment.Environment;
 import java.io.IOException;
+import javax.net.ssl.SSLContext;
 
 /** The publisher and the channel of NSQ in the matrix. */
 record NsqMatrixClients(Environment environment) implements MatrixDestination {
@@ -9,7 +10,12 @@ record NsqMatrixClients(Environment environment) implements MatrixDestination {
     private static final int READY = 200;
 
     private NsqSocket connect(int node) throws IOException {
-        return new NsqSocket(environment.nsqAddress(node), MatrixWorkload.TIMEOUT);
+        SSLContext tls = WorkloadTls.context(environment);
+        NsqSocket socket = new NsqSocket(environment.nsqAddress(node), MatrixWorkload.TIMEOUT);
+        if (tls != null) {
+            socket.logIn(tls);
+        }
+        return socket;
     }
 
     void publish(int node, MatrixPublisher.Traffic traffic) throws Exception {

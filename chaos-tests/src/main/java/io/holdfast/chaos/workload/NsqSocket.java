@@ -2,15 +2,13 @@ package io.holdfast.chaos.workload;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Ints;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
 /** A client of NSQ that hides nothing but heartbeats. Its text has a character for each byte. One thread. */
@@ -21,20 +19,11 @@ public final class NsqSocket implements Closeable {
     /** @param id empty for a response or an error */
     public record Frame(String id, int attempts, long nanos, String text) {}
 
-    private final HostAndPort node;
-    private Socket socket = new Socket();
+    private final ClientConnection connection;
 
     public NsqSocket(String address, Duration timeout) throws IOException {
-        node = HostAndPort.fromString(address);
-        try {
-            socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), (int) timeout.toMillis());
-            socket.setSoTimeout((int) timeout.toMillis());
-            socket.setTcpNoDelay(true);
-            write("  V2");
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
+        connection = new ClientConnection(address, timeout);
+        connection.begin(() -> write("  V2"));
     }
 
     /** A body with its size in front. */
@@ -43,7 +32,7 @@ public final class NsqSocket implements Closeable {
     }
 
     public void write(String bytes) throws IOException {
-        socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
+        connection.write(bytes.getBytes(ISO_8859_1));
     }
 
     public String ask(String bytes) throws IOException {
@@ -74,15 +63,24 @@ public final class NsqSocket implements Closeable {
     }
 
     public void startTls(SSLSocketFactory tls) throws IOException {
-        socket = tls.createSocket(socket, node.getHost(), node.getPort(), true);
+        connection.startTls(tls);
+    }
+
+    /** Negotiates TLS, and logs in with the certificate. */
+    void logIn(SSLContext tls) throws IOException {
+        connection.begin(() -> {
+            ask("IDENTIFY\n" + sized("{\"feature_negotiation\":true,\"tls_v1\":true}"));
+            startTls(tls.getSocketFactory());
+            confirm("");
+        });
     }
 
     boolean hasFrame() throws IOException {
-        return socket.getInputStream().available() > 0;
+        return connection.peek() >= 0;
     }
 
     public Frame next() throws IOException {
-        DataInputStream in = new DataInputStream(socket.getInputStream());
+        DataInputStream in = new DataInputStream(connection.in());
         byte[] bytes = new byte[in.readInt()];
         in.readFully(bytes);
         ByteBuffer frame = ByteBuffer.wrap(bytes);
@@ -101,6 +99,6 @@ public final class NsqSocket implements Closeable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        connection.close();
     }
 }

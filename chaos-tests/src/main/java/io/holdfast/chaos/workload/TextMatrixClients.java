@@ -19,12 +19,13 @@ import java.net.URI;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 
 /** The clients of HTTP, NATS and STOMP in the matrix. */
 final class TextMatrixClients {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String CONSUMER = "puller";
-    private static final String CONNECT = "CONNECT\naccept-version:1.2\nhost:/\n\n";
     private static final String SUBSCRIBE = "SUBSCRIBE\nid:matrix\ndestination:/topic/" + TOPIC
             + ".#\ndurable:true\nauto-delete:false\nack:client-individual\n";
     private static final Pattern MESSAGE = Pattern.compile("(?s).*\nack:([^\n]+).*\n\n(\\d+)");
@@ -44,9 +45,15 @@ final class TextMatrixClients {
         traffic.sendWith((subject, value) -> post(node, "/v1/messages?subject=" + subject, value));
     }
 
-    private void post(int node, String path, String value) throws IOException {
+    void post(int node, String path, String value) throws IOException {
         HttpURLConnection http = (HttpURLConnection)
                 URI.create(environment.httpUrl(node) + path).toURL().openConnection(Proxy.NO_PROXY);
+        SSLContext tls = WorkloadTls.context(environment);
+        if (tls != null && http instanceof HttpsURLConnection https) {
+            https.setSSLSocketFactory(tls.getSocketFactory());
+            // Java keeps an idle connection for each factory.
+            https.setRequestProperty("Connection", "close");
+        }
         http.setConnectTimeout((int) TIMEOUT.toMillis());
         http.setReadTimeout((int) TIMEOUT.toMillis());
         http.setRequestProperty("Content-Type", "text/plain");
@@ -62,9 +69,7 @@ final class TextMatrixClients {
 
     /** A PONG without an earlier error is the acknowledgement. */
     void publishByNats(int node, Traffic traffic) throws Exception {
-        try (TextSocket socket = new TextSocket(environment.natsAddress(node), '\n')) {
-            socket.await("INFO");
-            socket.send("CONNECT {\"verbose\":false}\r");
+        try (TextSocket socket = TextSocket.nats(environment, node, "CONNECT {\"verbose\":false}")) {
             traffic.sendWith((subject, value) -> {
                 socket.send("PUB " + subject + " " + value.length() + "\r\n" + value + "\r\nPING\r");
                 socket.await("PONG", "INFO", "PING");
@@ -73,7 +78,7 @@ final class TextMatrixClients {
     }
 
     void publishByJetStream(int node, Traffic traffic) throws Exception {
-        try (JetStreamSocket socket = new JetStreamSocket(environment.natsAddress(node))) {
+        try (JetStreamSocket socket = new JetStreamSocket(environment, node)) {
             traffic.sendWith(socket::request);
         }
     }
@@ -82,7 +87,7 @@ final class TextMatrixClients {
         return new MatrixDestination() {
             @Override
             public void create(int node) throws IOException {
-                try (JetStreamSocket socket = new JetStreamSocket(environment.natsAddress(node))) {
+                try (JetStreamSocket socket = new JetStreamSocket(environment, node)) {
                     Map<String, ?> config =
                             Map.of("durable_name", CONSUMER, "ack_policy", "explicit", "ack_wait", TIMEOUT.toNanos());
                     socket.request(
@@ -93,7 +98,7 @@ final class TextMatrixClients {
 
             @Override
             public void receive(int node, Inbox inbox) throws IOException {
-                try (JetStreamSocket socket = new JetStreamSocket(environment.natsAddress(node))) {
+                try (JetStreamSocket socket = new JetStreamSocket(environment, node)) {
                     while (inbox.wantsMore()) {
                         socket.fetch(STREAM_TOPIC, CONSUMER, inbox::add);
                         Workload.pause(POLL.toMillis());
@@ -104,8 +109,7 @@ final class TextMatrixClients {
     }
 
     void sendByStomp(int node, Traffic traffic) throws Exception {
-        try (TextSocket socket = new TextSocket(environment.stompAddress(node), '\0')) {
-            logIn(socket);
+        try (TextSocket socket = TextSocket.stomp(environment, node)) {
             traffic.sendWith((subject, value) -> {
                 socket.send("SEND\ndestination:/topic/" + subject + "\npersistent:true\nreceipt:r\n\n" + value);
                 socket.await("RECEIPT");
@@ -117,8 +121,7 @@ final class TextMatrixClients {
         return new MatrixDestination() {
             @Override
             public void create(int node) throws IOException {
-                try (TextSocket socket = new TextSocket(environment.stompAddress(node), '\0')) {
-                    logIn(socket);
+                try (TextSocket socket = TextSocket.stomp(environment, node)) {
                     socket.send(SUBSCRIBE + "receipt:r\n\n");
                     socket.await("RECEIPT", "MESSAGE");
                 }
@@ -126,31 +129,24 @@ final class TextMatrixClients {
 
             @Override
             public void receive(int node, Inbox inbox) throws IOException {
-                try (TextSocket socket = new TextSocket(environment.stompAddress(node), '\0')) {
-                    logIn(socket);
+                try (TextSocket socket = TextSocket.stomp(environment, node)) {
                     socket.send(SUBSCRIBE + "\n");
                     while (inbox.wantsMore()) {
                         Workload.pause(POLL.toMillis());
-                        receiveArrived(socket, inbox);
+                        while (socket.hasFrame()) {
+                            inbox.add(receiveByStomp(socket));
+                        }
                     }
                 }
             }
         };
     }
 
-    private static void logIn(TextSocket socket) throws IOException {
-        socket.send(CONNECT);
-        socket.await("CONNECTED");
-    }
-
-    private static void receiveArrived(TextSocket socket, MatrixDestination.Inbox inbox) throws IOException {
-        while (socket.hasFrame()) {
-            MatchResult message = MESSAGE.matcher(socket.await("MESSAGE"))
-                    .results()
-                    .findFirst()
-                    .orElseThrow();
-            inbox.add(Long.parseLong(message.group(2)));
-            socket.send("ACK\nid:" + message.group(1) + "\n\n");
-        }
+    /** Acknowledges the next message, and returns its value. */
+    static long receiveByStomp(TextSocket socket) throws IOException {
+        MatchResult message =
+                MESSAGE.matcher(socket.await("MESSAGE")).results().findFirst().orElseThrow();
+        socket.send("ACK\nid:" + message.group(1) + "\n\n");
+        return Long.parseLong(message.group(2));
     }
 }

@@ -3,48 +3,63 @@ package io.holdfast.chaos.workload;
 import static io.holdfast.chaos.workload.MatrixWorkload.TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.google.common.net.HostAndPort;
-import java.io.BufferedInputStream;
+import io.holdfast.chaos.environment.Environment;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /** A connection for a protocol whose frames are ASCII text with a character at the end. One thread uses it. */
 final class TextSocket implements AutoCloseable {
-    private final Socket socket = new Socket();
-    private final InputStream in;
+    private final ClientConnection connection;
     private final char frameEnd;
 
-    TextSocket(String address, char frameEnd) throws IOException {
+    private TextSocket(String address, char frameEnd) throws IOException {
         this.frameEnd = frameEnd;
-        HostAndPort node = HostAndPort.fromString(address);
-        try {
-            socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), (int) TIMEOUT.toMillis());
-            socket.setSoTimeout((int) TIMEOUT.toMillis());
-            in = new BufferedInputStream(socket.getInputStream());
-        } catch (IOException e) {
-            socket.close();
-            throw e;
+        connection = new ClientConnection(address, TIMEOUT);
+    }
+
+    /** @param commands CONNECT, and what follows it */
+    static TextSocket nats(Environment environment, int node, String commands) throws IOException {
+        TextSocket socket = new TextSocket(environment.natsAddress(node), '\n');
+        socket.connection.begin(() -> {
+            socket.await("INFO");
+            socket.encryptIfSecured(environment);
+            socket.send(commands + "\r");
+        });
+        return socket;
+    }
+
+    static TextSocket stomp(Environment environment, int node) throws IOException {
+        TextSocket socket = new TextSocket(environment.stompAddress(node), '\0');
+        socket.connection.begin(() -> {
+            socket.encryptIfSecured(environment);
+            socket.send("CONNECT\naccept-version:1.2\nhost:/\n\n");
+            socket.await("CONNECTED");
+        });
+        return socket;
+    }
+
+    private void encryptIfSecured(Environment environment) throws IOException {
+        SSLContext tls = WorkloadTls.context(environment);
+        if (tls != null) {
+            connection.startTls(tls.getSocketFactory());
         }
     }
 
     void send(String frame) throws IOException {
-        socket.getOutputStream().write((frame + frameEnd).getBytes(US_ASCII));
+        connection.write((frame + frameEnd).getBytes(US_ASCII));
     }
 
     /** Whether a frame has begun to arrive. Skips line breaks between frames. */
     boolean hasFrame() throws IOException {
-        while (in.available() > 0) {
-            in.mark(1);
-            if (in.read() != '\n') {
-                in.reset();
-                return true;
-            }
+        int next = connection.peek();
+        while (next == '\n') {
+            connection.in().skipNBytes(1);
+            next = connection.peek();
         }
-        return false;
+        return next >= 0;
     }
 
     /** Returns the next frame with this beginning. Fails at any other frame, unless it has one of the skipped beginnings. */
@@ -61,6 +76,7 @@ final class TextSocket implements AutoCloseable {
     }
 
     String read() throws IOException {
+        InputStream in = connection.in();
         StringBuilder frame = new StringBuilder();
         for (int next = in.read(); next != frameEnd; next = in.read()) {
             if (next < 0) {
@@ -73,6 +89,6 @@ final class TextSocket implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        connection.close();
     }
 }

@@ -1,0 +1,83 @@
+package io.holdfast.chaos.workload;
+
+import com.google.common.net.HostAndPort;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import javax.net.ssl.SSLSocketFactory;
+
+/** A connection that can change to TLS, and look at its next byte. One thread uses it. */
+final class ClientConnection implements Closeable {
+    private final HostAndPort node;
+    private final int timeoutMs;
+    private final Socket plain = new Socket();
+    private Socket socket = plain;
+    private InputStream in;
+
+    interface Handshake {
+        void make() throws IOException;
+    }
+
+    ClientConnection(String address, Duration timeout) throws IOException {
+        node = HostAndPort.fromString(address);
+        timeoutMs = (int) timeout.toMillis();
+        try {
+            socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), timeoutMs);
+            socket.setSoTimeout(timeoutMs);
+            socket.setTcpNoDelay(true);
+            in = new BufferedInputStream(socket.getInputStream());
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    /** Closes the connection if the handshake fails. */
+    void begin(Handshake handshake) throws IOException {
+        try {
+            handshake.make();
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    void startTls(SSLSocketFactory tls) throws IOException {
+        socket = tls.createSocket(plain, node.getHost(), node.getPort(), true);
+        in = new BufferedInputStream(socket.getInputStream());
+    }
+
+    InputStream in() {
+        return in;
+    }
+
+    void write(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
+    }
+
+    /** The next byte, or -1 if none has arrived. With TLS, only a read can tell. */
+    int peek() throws IOException {
+        socket.setSoTimeout(1);
+        try {
+            in.mark(1);
+            int next = in.read();
+            in.reset();
+            return next;
+        } catch (SocketTimeoutException e) {
+            return -1;
+        } finally {
+            socket.setSoTimeout(timeoutMs);
+        }
+    }
+
+    /** Without the goodbye of TLS, which can wait for a node that is down. */
+    @Override
+    public void close() throws IOException {
+        plain.close();
+    }
+}
