@@ -22,8 +22,8 @@ public interface HeldMessage {
     int deliveryCount();
 
     /**
-     * Whether its consumer has sticky keys, and has returned a message since this one was asked for. A gateway that has not sent it yet
-     * gives it back, to keep the order of its key.
+     * Whether the queue has chosen it before it knew of a return of its consumer that {@link Verdict#keepsOrder keeps the order}. A gateway
+     * that has not sent it yet gives it back as {@link Verdict#UNSEEN}.
      */
     default boolean mayOvertake() {
         return false;
@@ -63,6 +63,16 @@ public interface HeldMessage {
         /** The consumer has gone without a word. The message goes back, as with {@link #REQUEUE}. */
         RELEASE,
         /** No program has seen it. It goes back, and this delivery does not count. */
-        UNSEEN
+        UNSEEN;
+
+        /** Whether the message goes back to its queue. */
+        public boolean returns() {
+            return this != ACCEPT && this != REJECT;
+        }
+
+        /** Whether the messages that are on their way to the same consumer must go back too, so that none overtakes this one. */
+        public boolean keepsOrder(boolean hasStickyKey) {
+            return this == UNSEEN || (hasStickyKey && returns());
+        }
     }
 }

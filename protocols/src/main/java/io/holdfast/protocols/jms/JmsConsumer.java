@@ -59,7 +59,6 @@ public final class JmsConsumer implements MessageReceiver {
     private final Deque<HeldMessage> unsent = new ArrayDeque<>(0);
     private CompletableFuture<Void> allSent = DONE;
     private CompletableFuture<?> sending = DONE;
-    private CompletableFuture<Void> givenBack = DONE;
     private CompletableFuture<QueueConsumer> inQueue = CompletableFuture.completedFuture(() -> DONE);
     private boolean awaitsCredit;
     private boolean isClosed;
@@ -162,7 +161,7 @@ public final class JmsConsumer implements MessageReceiver {
                         ok -> {
                             unsent.addAll(messages);
                             allSent = allSent.isDone() ? new CompletableFuture<>() : allSent;
-                            if (isClosed || !givenBack.isDone()) { // they must not overtake those that have gone back
+                            if (isClosed) {
                                 giveBack();
                             }
                             sendUnsent();
@@ -214,7 +213,6 @@ public final class JmsConsumer implements MessageReceiver {
     private void giveBack() {
         unsent.forEach(held -> held.settle(Verdict.UNSEEN));
         unsent.clear();
-        givenBack = session.synced();
         allSent.complete(null);
     }
 

@@ -247,10 +247,12 @@ public final class Feed {
      */
     void settle(Settling settling) {
         if (settling.returns()) {
-            settling.message().leaderClient.returns.incrementAndGet();
-        }
-        settlings.add(settling);
-        if (!settling.returns()) {
+            synchronized (settlings) { // the leader gets the returns in the order of their numbers
+                settling.message().countReturn(settling.verdict());
+                settlings.add(settling);
+            }
+        } else {
+            settlings.add(settling);
             freeCredit(settling);
         }
         boolean mayWait = letsAcceptsWait && settling.settlement().getOutcome() == Outcome.OUTCOME_ACCEPT;

@@ -11,7 +11,9 @@ import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.response.Reservation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** One consumer of a feed. It calls its receiver one batch at a time. Only the tasks of the feed use it. */
@@ -31,6 +33,9 @@ final class FeedConsumer {
     private final MessageReceiver receiver;
     private final FeedExecutor serial;
     private final Runnable hasRoomAgain;
+
+    /** By partition: the number of its last return that no message may overtake. See {@link LeaderClient#returns}. */
+    private final Map<Integer, Long> lastReturns = new ConcurrentHashMap<>();
 
     /** Messages that wait until the receiver has room. */
     private List<LeasedMessage> outbox = new ArrayList<>();
@@ -66,6 +71,15 @@ final class FeedConsumer {
                 .toList();
         sinceNanos = serial.nanoTime();
         idleSinceNanos = sinceNanos;
+    }
+
+    /** Any thread, like {@link #hasReturnedAfter}. */
+    void returned(int partition, long number) {
+        lastReturns.put(partition, number);
+    }
+
+    boolean hasReturnedAfter(int partition, long number) {
+        return lastReturns.getOrDefault(partition, 0L) > number;
     }
 
     boolean hasRoom() {

@@ -330,13 +330,14 @@ final class LeaderClient {
             feed.dispatcher.preferRecentReaders(serial.nanoTime());
         }
         int given = feed.dispatcher.dispatch(
-                mayOvertake(returnsBeforeTake) ? List.of() : records,
+                records,
                 granted,
                 reserved,
-                consumer -> onlyId == 0 || onlyId == consumer.candidate.getId(),
-                (consumer, record) -> consumer.add(hold(record, consumer.queue, consumer.credits)));
+                consumer -> (onlyId == 0 || onlyId == consumer.candidate.getId())
+                        && !consumer.hasReturnedAfter(partition, returnsBeforeTake),
+                (consumer, record) -> consumer.add(hold(record, consumer.queue, consumer.credits, consumer)));
         for (TakenRecord surplus : records.subList(given, records.size())) {
-            hold(surplus, QueueName.NONE, List.of()).giveBack();
+            hold(surplus, QueueName.NONE, List.of(), null).giveBack();
         }
         granted.close();
         memory.taken(response);
@@ -344,13 +345,9 @@ final class LeaderClient {
         feed.proceed();
     }
 
-    /** The leader gives a feed further records of a key while the earlier ones are on their way back. Any thread. */
-    boolean mayOvertake(long returnsBefore) {
-        return feed.terms.getSticky() && returns.get() != returnsBefore;
-    }
-
-    private LeasedMessage hold(TakenRecord record, QueueName queue, List<Credit> credits) {
-        LeasedMessage message = new LeasedMessage(this, record, queue, credits);
+    private LeasedMessage hold(
+            TakenRecord record, QueueName queue, List<Credit> credits, @Nullable FeedConsumer consumer) {
+        LeasedMessage message = new LeasedMessage(this, record, queue, credits, consumer);
         settlements.hold(message);
         return message;
     }
@@ -372,7 +369,7 @@ final class LeaderClient {
                     getsInFlight--;
                     if (failure == null && response.getRecordsCount() > 0) {
                         LeasedMessage message =
-                                hold(response.getRecords(0), get.queue, List.of(get.connection.credit()));
+                                hold(response.getRecords(0), get.queue, List.of(get.connection.credit()), null);
                         DeliveredBatch.charge(get.connection, List.of(message), granted);
                         get.result.complete(Optional.of(new Feed.GetResult(message, response.getRemaining())));
                     } else {

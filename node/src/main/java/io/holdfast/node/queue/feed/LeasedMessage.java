@@ -39,6 +39,9 @@ public final class LeasedMessage implements HeldMessage {
     private final long returnsBefore;
     private final QueueName queue;
 
+    /** Null unless it was taken for a consumer. */
+    private final @Nullable FeedConsumer consumer;
+
     private @Nullable Record record;
     private @Nullable BrokerMessage message;
 
@@ -52,7 +55,13 @@ public final class LeasedMessage implements HeldMessage {
     /** Whether a transaction has accepted it. */
     private volatile boolean isFrozen;
 
-    LeasedMessage(LeaderClient leaderClient, TakenRecord taken, QueueName queue, List<Credit> credits) {
+    LeasedMessage(
+            LeaderClient leaderClient,
+            TakenRecord taken,
+            QueueName queue,
+            List<Credit> credits,
+            @Nullable FeedConsumer consumer) {
+        this.consumer = consumer;
         this.leaderClient = leaderClient;
         this.queue = queue;
         this.credits = credits;
@@ -136,6 +145,7 @@ public final class LeasedMessage implements HeldMessage {
     @Override
     public void settle(Verdict verdict) {
         settle(
+                verdict,
                 switch (verdict) {
                     case ACCEPT -> as(Outcome.OUTCOME_ACCEPT);
                     case REJECT -> as(Outcome.OUTCOME_REJECT).setReason("its consumer rejected it");
@@ -158,7 +168,7 @@ public final class LeasedMessage implements HeldMessage {
 
     @Override
     public void retryAfter(Duration delay) {
-        settle(failure("its consumer put it back").setDelay(Durations.fromMillis(delay.toMillis())));
+        settle(Verdict.REQUEUE, failure("its consumer put it back").setDelay(Durations.fromMillis(delay.toMillis())));
     }
 
     @Override
@@ -168,7 +178,14 @@ public final class LeasedMessage implements HeldMessage {
 
     @Override
     public boolean mayOvertake() {
-        return leaderClient.mayOvertake(returnsBefore);
+        return consumer != null && consumer.hasReturnedAfter(leaderClient.partition, returnsBefore);
+    }
+
+    void countReturn(Verdict verdict) {
+        long number = leaderClient.returns.incrementAndGet();
+        if (consumer != null && verdict.keepsOrder(feed().terms.getSticky())) {
+            consumer.returned(leaderClient.partition, number);
+        }
     }
 
     private LeaseSettlement.Builder failure(String reason) {
@@ -182,7 +199,7 @@ public final class LeasedMessage implements HeldMessage {
                 .setOutcome(outcome);
     }
 
-    private void settle(LeaseSettlement.Builder how) {
+    private void settle(Verdict verdict, LeaseSettlement.Builder how) {
         DeliveredBatch counted;
         boolean hadContent;
         synchronized (this) {
@@ -199,7 +216,7 @@ public final class LeasedMessage implements HeldMessage {
                 counted.contentDropped();
             }
         }
-        feed().settle(new Settling(this, how.build()));
+        feed().settle(new Settling(this, verdict, how.build()));
     }
 
     boolean isFrozen() {
@@ -228,11 +245,10 @@ public final class LeasedMessage implements HeldMessage {
     }
 
     /** A settlement on its way to the leader. */
-    record Settling(LeasedMessage message, LeaseSettlement settlement) {
+    record Settling(LeasedMessage message, Verdict verdict, LeaseSettlement settlement) {
         /** Whether the message becomes ready again. */
         boolean returns() {
-            return settlement.getOutcome() == Outcome.OUTCOME_RETRY
-                    || settlement.getOutcome() == Outcome.OUTCOME_RELEASE;
+            return verdict.returns();
         }
     }
 }

@@ -142,6 +142,32 @@ class FeedTest {
     }
 
     @Test
+    void shouldLetNothingOvertakeAnUnseenMessageWithoutStickyKeys() {
+        TestConsumer consumer = new TestConsumer(feed);
+        append(leader, 2);
+
+        leader.append(1);
+        consumer.settleAll(Verdict.UNSEEN);
+        steps.runAll();
+
+        assertThat(consumer.offsets).containsExactly(0L, 1L, 0L, 1L, 2L);
+        assertThat(consumer.held).noneMatch(HeldMessage::mayOvertake);
+    }
+
+    @Test
+    void shouldHoldBackOnlyTheConsumerThatReturnsAnUnseenMessage() {
+        TestConsumer consumer = new TestConsumer(feed);
+        TestConsumer other = new TestConsumer(feed);
+        append(leader, 6);
+
+        consumer.held.get(0).settle(Verdict.UNSEEN);
+        other.held.get(0).settle(Verdict.REQUEUE);
+
+        assertThat(consumer.held.get(1).mayOvertake()).isTrue();
+        assertThat(other.held).noneMatch(HeldMessage::mayOvertake);
+    }
+
+    @Test
     void shouldNotAdmitAConsumerThatARollCallHasMissed() {
         leader.losesAnswer = () -> {
             leader.attendance = feed.rollCall(0).getAttendance();

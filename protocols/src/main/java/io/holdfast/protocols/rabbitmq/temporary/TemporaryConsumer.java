@@ -9,6 +9,7 @@ import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.task.SerialExecutor;
+import io.holdfast.record.HeaderNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +49,13 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     private final AtomicReference<@Nullable CompletableFuture<Void>> askedDrain = new AtomicReference<>();
     private volatile @Nullable Refusal endCause;
 
+    // Of the returns that keep the order: how many have begun, and how many were passed to the queue.
+    private final AtomicLong returnsBegun = new AtomicLong();
+    private final AtomicLong returnsPassed = new AtomicLong();
+
     // Only for step().
     private int round;
+    private long returnsBeforeRound;
     private long taken;
     private int announced;
     private boolean takesInAdvance;
@@ -127,6 +134,8 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
             forget(takeOffers());
             drain.complete(null);
             Optional.ofNullable(askedDrain.getAndSet(null)).ifPresent(asked -> asked.complete(null));
+        } else if (returnsBegun.get() != returnsBeforeRound) {
+            beginRoundAfterReturns(queue);
         } else if (receiverReady.isDone()) {
             boolean isServed = advanceServed.isDone(); // before the offers are read, so that none of them is missed
             List<OfferedMessage> offered = takeOffers();
@@ -139,6 +148,23 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
                 askForMore(queue);
                 awaitDrain(queue);
             }
+        }
+    }
+
+    /**
+     * The queue takes back its offers so far, and makes them again behind the returned messages. One round is on its way at a time, or a link
+     * would carry all offers again for each return.
+     */
+    private void beginRoundAfterReturns(QueueSubscription queue) {
+        long passed = returnsPassed.get();
+        if (passed == returnsBegun.get() && receiverReady.isDone() && advanceServed.isDone()) {
+            List<OfferedMessage> offered = takeOffers();
+            returnsBeforeRound = passed;
+            round++;
+            allow(queue, announced);
+            forget(offered);
+            advanceServed = wakeAfter(queue.served());
+            wakeUp.run();
         }
     }
 
@@ -248,6 +274,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
     /** A message that has taken credit. */
     private final class CreditedMessage implements HeldMessage {
         private final HeldMessage held;
+        private final long returnsBefore = returnsBeforeRound;
         private final AtomicBoolean isSettled = new AtomicBoolean();
 
         CreditedMessage(HeldMessage held) {
@@ -265,9 +292,17 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
         }
 
         @Override
+        public boolean mayOvertake() {
+            return returnsBegun.get() != returnsBefore;
+        }
+
+        @Override
         public void settle(Verdict verdict) {
             if (isSettled.compareAndSet(false, true)) {
+                int returns = verdict.keepsOrder(message().headers().containsKey(HeaderNames.MESSAGE_GROUP)) ? 1 : 0;
+                returnsBegun.addAndGet(returns);
                 held.settle(verdict); // first, so that a requeued message is the next one
+                returnsPassed.addAndGet(returns);
                 credits.giveBack(1);
                 wakeUp.run();
             }

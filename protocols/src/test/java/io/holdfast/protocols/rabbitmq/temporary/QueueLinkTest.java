@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node that uses the temporary queues of another. */
 class QueueLinkTest {
@@ -94,6 +96,50 @@ class QueueLinkTest {
         credit.limit(10);
         link.carry();
 
+        assertThat(receiver.bodies()).containsExactly("a", "b", "c", "d");
+        assertThat(receiver.messages).allMatch(held -> held.deliveryCount() == 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, UNSEEN, other",
+        "false, UNSEEN, other",
+        "true, REQUEUE, JMSXGroupID",
+        "false, RELEASE, JMSXGroupID"
+    })
+    void shouldLetNoOfferOvertakeAReturnThatMustKeepItsOrder(boolean isRemote, Verdict verdict, String header) {
+        Receiver receiver = new Receiver(isRemote ? remote : local);
+        for (String body : List.of("a", "b", "c")) {
+            local.add(message(body).withHeaders(Map.of(header, TypedValues.of("g"))), Duration.ZERO);
+            link.carry();
+            if (body.equals("a")) {
+                receiver.room = new CompletableFuture<>();
+            }
+        }
+
+        receiver.messages.remove(0).settle(verdict);
+        assertThat(receiver.messages.get(0).mayOvertake()).isTrue();
+        receiver.messages.remove(0).settle(Verdict.UNSEEN);
+        receiver.room.complete(null);
+        link.carry();
+
+        assertThat(receiver.bodies()).containsExactly("a", "b", "c");
+        assertThat(receiver.messages)
+                .noneMatch(HeldMessage::mayOvertake)
+                .map(HeldMessage::deliveryCount)
+                .containsExactly(verdict == Verdict.UNSEEN ? 1 : 2, 1, 1);
+    }
+
+    @Test
+    void shouldNotBeginARoundForEachOfManyReturns() {
+        Receiver receiver = new Receiver(remote);
+        add(local, "a", "b", "c", "d");
+        link.carry();
+
+        IntStream.range(0, 4).forEach(i -> receiver.messages.remove(0).settle(Verdict.UNSEEN));
+
+        assertThat(link.client.size()).as("the consumer and one call").isEqualTo(2);
+        link.carry();
         assertThat(receiver.bodies()).containsExactly("a", "b", "c", "d");
         assertThat(receiver.messages).allMatch(held -> held.deliveryCount() == 1);
     }
