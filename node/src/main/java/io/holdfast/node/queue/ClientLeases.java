@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -34,13 +35,20 @@ final class ClientLeases implements HeldRecords {
     private final MemoryShare memory;
     private final LongSupplier nanoTime;
     private final SampledCount settled = new SampledCount();
-    /** By token or by offset, oldest first. */
-    private final Map<Object, Lease> leases = new LinkedHashMap<>();
+    /** Oldest first. */
+    private final Map<Key, Lease> leases = new LinkedHashMap<>();
 
     private @Nullable IntConsumer onEnded;
     private long searchedNanos;
     private long incompleteUntilNanos;
     private boolean isUnlisted;
+
+    /** How the client names a lease. */
+    private sealed interface Key {}
+
+    private record Token(ByteString bytes) implements Key {}
+
+    private record Offset(long value) implements Key {}
 
     private record Lease(Place place, int bytes, long sinceMs, long endNanos) {}
 
@@ -71,7 +79,7 @@ final class ClientLeases implements HeldRecords {
                         one.getRecord().getPartition(),
                         one.getRecord().getOffset());
                 leases.put(
-                        mark == null ? place.offset() : mark.concat(one.getLeaseToken()),
+                        mark == null ? new Offset(place.offset()) : new Token(mark.concat(one.getLeaseToken())),
                         new Lease(place, one.getSerializedSize(), nowMs, endNanos));
             } else if (endNanos - incompleteUntilNanos > 0) {
                 incompleteUntilNanos = endNanos;
@@ -86,8 +94,10 @@ final class ClientLeases implements HeldRecords {
         int before = leases.size();
         long acceptedThrough = -1;
         for (Settlement one : settlements) {
-            Object key = one.hasOffset() ? one.getOffset() : one.getLeaseToken();
-            acceptedThrough = one.getCumulative() ? Math.max(acceptedThrough, one.getOffset()) : acceptedThrough;
+            Key key = one.hasOffset() ? new Offset(one.getOffset()) : new Token(one.getLeaseToken());
+            acceptedThrough = one.hasOffset() && one.getCumulative()
+                    ? Math.max(acceptedThrough, one.getOffset())
+                    : acceptedThrough;
             if (one.getOutcome() == Outcome.OUTCOME_EXTEND) {
                 long endNanos = nowNanos + Durations.toNanos(one.hasDelay() ? one.getDelay() : leaseOfGroup);
                 leases.computeIfPresent(
@@ -98,7 +108,7 @@ final class ClientLeases implements HeldRecords {
         }
         if (acceptedThrough >= 0) {
             long last = acceptedThrough;
-            leases.keySet().removeIf(key -> key instanceof Long offset && offset <= last);
+            endIf((key, lease) -> key instanceof Offset offset && offset.value <= last);
         }
         settled.add(before - leases.size());
         memory.release((long) LEASE_BYTES * (before - leases.size()));
@@ -111,11 +121,17 @@ final class ClientLeases implements HeldRecords {
             return;
         }
         searchedNanos = nowNanos;
-        for (Iterator<Lease> all = leases.values().iterator(); all.hasNext(); ) {
-            Lease lease = all.next();
-            if (lease.endNanos - nowNanos <= 0) {
+        int before = leases.size();
+        endIf((key, lease) -> lease.endNanos - nowNanos <= 0);
+        memory.release((long) LEASE_BYTES * (before - leases.size()));
+    }
+
+    private void endIf(BiPredicate<Key, Lease> hasEnded) {
+        for (Iterator<Map.Entry<Key, Lease>> all = leases.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Key, Lease> one = all.next();
+            Lease lease = one.getValue();
+            if (hasEnded.test(one.getKey(), lease)) {
                 all.remove();
-                memory.release(LEASE_BYTES);
                 ended(lease);
             }
         }
@@ -130,9 +146,10 @@ final class ClientLeases implements HeldRecords {
     /** The deliveries, with nothing but their tokens. */
     synchronized List<Delivery> tokens() {
         return leases.keySet().stream()
-                .filter(ByteString.class::isInstance)
-                .map(token ->
-                        Delivery.newBuilder().setLeaseToken((ByteString) token).build())
+                .filter(Token.class::isInstance)
+                .map(token -> Delivery.newBuilder()
+                        .setLeaseToken(((Token) token).bytes)
+                        .build())
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.Settlement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,31 @@ class LeaseWindowTest {
         settle(retry, 0);
 
         assertThat(credit.next(PollRequest.getDefaultInstance()).getBytesMax()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldEndEachLeaseOfACumulativeAccept() {
+        List<Integer> ended = new ArrayList<>();
+        leases.onEnded(ended::add);
+        PollResponse.Builder leased = PollResponse.newBuilder();
+        for (int offset = 0; offset < 4; offset++) {
+            leased.addDeliveriesBuilder()
+                    .setLease(Durations.fromSeconds(10))
+                    .getRecordBuilder()
+                    .setOffset(offset);
+        }
+        leases.add(leased.build(), null);
+
+        settle(
+                Settlement.newBuilder()
+                        .setOutcome(Outcome.OUTCOME_ACCEPT)
+                        .setOffset(2)
+                        .setCumulative(true)
+                        .build(),
+                0);
+
+        assertThat(ended).hasSize(3);
+        assertThat(leases.count()).isEqualTo(1);
     }
 
     private LeaseWindow window(int records, long bytes) {
