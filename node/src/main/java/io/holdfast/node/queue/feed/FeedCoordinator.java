@@ -1,8 +1,6 @@
 package io.holdfast.node.queue.feed;
 
-import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
-import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.LeasedRecord;
@@ -16,17 +14,13 @@ import io.holdfast.internal.v1.Attendance;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.HeldLeases;
 import io.holdfast.internal.v1.LeasedRange;
-import io.holdfast.internal.v1.QueueSeal;
 import io.holdfast.internal.v1.RollCallResponse;
-import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.TakeMode;
 import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePartition;
 import java.time.Duration;
@@ -36,7 +30,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,15 +78,14 @@ final class FeedCoordinator {
     private final FeedStates feedStates = new FeedStates();
     private final FeedSchedulers scheduler;
     private final StickyFeeds sticky;
+    private final QueueUsage usage;
 
     /** Calls that wait for the roll call. */
     private final List<Runnable> delayed = new ArrayList<>();
 
     private long term = -1;
     private boolean isCallingRoll;
-    private boolean isEnding;
     private boolean hadConsumers;
-    private long usedNanos;
 
     /** The feed that has the turn of an exclusive group at the queue coordinator. */
     private @Nullable FeedState active;
@@ -105,11 +97,20 @@ final class FeedCoordinator {
         this.serial = serial;
         scheduler = new FeedSchedulers(new QueueSource(), serial);
         sticky = new StickyFeeds(node, serial::nanoTime);
-        usedNanos = serial.nanoTime();
+        usage = new QueueUsage(groupId, this, feedStates, serial);
     }
 
     PartitionReplica replica() {
         return replica;
+    }
+
+    QueueUsage usage() {
+        return usage;
+    }
+
+    /** Of the last roll call. Only within a {@link #call}. */
+    long term() {
+        return term;
     }
 
     CompletableFuture<AttendResponse> attend(AttendRequest request) {
@@ -193,7 +194,7 @@ final class FeedCoordinator {
             if (mustMove(feedState, request, List.of())) {
                 return CompletableFuture.completedFuture(response(feedState, request, List.of()));
             }
-            usedNanos = serial.nanoTime();
+            usage.used();
             CompletableFuture<List<LeasedRecord>> leased = scheduler.take(feedState, request);
             feedState.busyWith(leased);
             return leased.handle((records, failure) -> {
@@ -245,80 +246,6 @@ final class FeedCoordinator {
                         .build();
     }
 
-    CompletableFuture<QueueCounts> counts(boolean isUse) {
-        return barrier()
-                .thenCompose(ok -> replica.queues().coordinator().selective().whenSearched(groupId))
-                .thenCompose(ok -> replica.queues().coordinator().sweeps().whenSwept(groupId))
-                .thenCompose(ok -> countNow(isUse));
-    }
-
-    /** Like {@link #counts}, without a sweep, which would decode the backlog. */
-    CompletableFuture<QueueCounts> use() {
-        return barrier().thenCompose(ok -> countNow(false));
-    }
-
-    private CompletableFuture<QueueCounts> countNow(boolean isUse) {
-        return call(() -> {
-            long now = serial.nanoTime();
-            usedNanos = isUse || feedStates.consumers() > 0 ? now : usedNanos;
-            QueuePartition progress = progress();
-            return CompletableFuture.completedFuture(QueueCounts.newBuilder()
-                    .setReady(progress.getReady())
-                    .setHeld(progress.getLeased())
-                    .setConsumers(feedStates.consumers())
-                    .setUnusedFor(Durations.fromNanos(now - usedNanos))
-                    .build());
-        });
-    }
-
-    /** Completes with whether the queue is sealed. From the check of its use on, it serves no call, so no client can come in between. */
-    CompletableFuture<Boolean> seal(SealQueueRequest request) {
-        if (isSealed()) {
-            return CompletableFuture.completedFuture(true);
-        }
-        return replica.queues().whenActive().thenCompose(ok -> barrier()).thenCompose(ok -> {
-            if (!request.getIfEmpty()) {
-                return sealIfUnused(request, QueueSeal.getDefaultInstance());
-            }
-            QueueSeal seal =
-                    QueueSeal.newBuilder().setLogEnd(replica.stableOffset()).build();
-            return counts(false)
-                    .thenCompose(counts -> counts.getReady() > 0
-                            ? CompletableFuture.completedFuture(false)
-                            : sealIfUnused(request, seal));
-        });
-    }
-
-    private CompletableFuture<Boolean> sealIfUnused(SealQueueRequest request, QueueSeal seal) {
-        return call(() -> {
-            long unusedMs = TimeUnit.NANOSECONDS.toMillis(serial.nanoTime() - usedNanos);
-            if (request.hasUnusedMs() && (feedStates.consumers() > 0 || unusedMs < request.getUnusedMs())) {
-                return CompletableFuture.completedFuture(false);
-            }
-            CompletableFuture<?> written = replica.queues().seal(groupId, seal, term);
-            isEnding = true;
-            return written.whenCompleteAsync((ok, failure) -> isEnding = false, serial::execute)
-                    .thenApply(ok -> isSealed());
-        });
-    }
-
-    /** For a group that needs no seal, because its records may be lost. No consumer can come between the check and the deletion. */
-    CompletableFuture<Void> deleteIfUnused(Supplier<CompletableFuture<Void>> delete) {
-        return barrier()
-                .thenCompose(ok -> call(() -> {
-                    if (feedStates.consumers() > 0) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    isEnding = true;
-                    return FutureFailures.caught(delete)
-                            .whenCompleteAsync((deleted, failure) -> isEnding = false, serial::execute);
-                }));
-    }
-
-    private boolean isSealed() {
-        return replica.queues().sealedGroupId() == groupId;
-    }
-
     /** Call it about once per second. */
     void tick() {
         serial.run(() -> {
@@ -342,14 +269,10 @@ final class FeedCoordinator {
     // ---- the feeds
 
     /** Runs work as a task, when the feeds of this term are known. */
-    private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
+    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         CompletableFuture<T> result = turn.thenCompose(ok -> {
-            if (isEnding || isSealed()) {
-                replica.queues().whenActive(); // the leader of an open partition completes the deletion
-                throw Refusal.of(
-                        ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: the queue is being deleted");
-            }
+            usage.checkOpen();
             removeGone();
             return work.get();
         });
@@ -438,14 +361,16 @@ final class FeedCoordinator {
         }
         boolean hasConsumers = feedStates.consumers() > 0;
         boolean hasLastLeft = hadConsumers && !hasConsumers;
-        usedNanos = hadConsumers || hasConsumers ? serial.nanoTime() : usedNanos;
+        if (hadConsumers || hasConsumers) {
+            usage.used();
+        }
         hadConsumers = hasConsumers;
         return hasLastLeft ? node.lastConsumerLeft() : CompletableFuture.completedFuture(null);
     }
 
     // ---- the partition
 
-    private CompletableFuture<?> barrier() {
+    CompletableFuture<?> barrier() {
         return GrpcFutures.outsideRequest(() -> FutureFailures.caught(replica::quietBarrier));
     }
 
@@ -453,7 +378,7 @@ final class FeedCoordinator {
         return node.group().getConfig().getOrder() == QueueOrder.QUEUE_ORDER_EXCLUSIVE;
     }
 
-    private QueuePartition progress() {
+    QueuePartition progress() {
         return replica.queues().coordinator().views().counts(groupId);
     }
 

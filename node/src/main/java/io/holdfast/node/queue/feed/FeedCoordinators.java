@@ -113,7 +113,9 @@ final class FeedCoordinators {
         if (request.getClosesIfEmpty()) {
             return countAndClose(coordinator);
         }
-        return request.getOnlyUse() ? coordinator.use() : coordinator.counts(request.getIsUse());
+        return request.getOnlyUse()
+                ? coordinator.usage().use()
+                : coordinator.usage().counts(request.getIsUse());
     }
 
     private CompletableFuture<QueueCounts> countAndClose(FeedCoordinator coordinator) {
@@ -122,6 +124,7 @@ final class FeedCoordinators {
         long stable = replica.stableOffset();
         long undecided = replica.highWatermark() - stable;
         return coordinator
+                .usage()
                 .counts(false)
                 .thenApply(counts -> counts.toBuilder()
                         .setReady(counts.getReady() + undecided)
@@ -135,6 +138,7 @@ final class FeedCoordinators {
 
     CompletableFuture<SealQueueResponse> seal(SealQueueRequest request) {
         return coordinator(request.getGroupId(), 0)
+                .usage()
                 .seal(request)
                 .thenApply(isSealed ->
                         SealQueueResponse.newBuilder().setSealed(isSealed).build());
@@ -258,6 +262,7 @@ final class FeedCoordinators {
             FeedCoordinator coordinator = coordinators.get(new Place(first.getGroupId(), partition));
             if (partition == 0 && coordinator != null && first.getConfig().getEphemeral()) {
                 return coordinator
+                        .usage()
                         .deleteIfUnused(() -> queues.idle().delete(group()))
                         .exceptionally(leftToItsTimeout -> null);
             }
@@ -268,11 +273,12 @@ final class FeedCoordinators {
                     || !queue.getDeclaration().getAutoDelete()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Boolean> isUnused =
-                    FutureFailures.caught(() -> state.image().supports(FeatureLevel.THIRD)
-                            ? coordinator.seal(
-                                    SealQueueRequest.newBuilder().setUnusedMs(0).build())
-                            : coordinator.counts(false).thenApply(counts -> counts.getConsumers() == 0));
+            CompletableFuture<Boolean> isUnused = FutureFailures.caught(() -> state.image()
+                            .supports(FeatureLevel.THIRD)
+                    ? coordinator
+                            .usage()
+                            .seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
+                    : coordinator.usage().counts(false).thenApply(counts -> counts.getConsumers() == 0));
             return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
                 LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
                 timer.schedule(this::lastConsumerLeft, RETRY_NANOS);
