@@ -26,9 +26,9 @@ public record GatewayMetrics(
                 registry.counter(prefix + "errors"));
     }
 
-    public void published(CommandConnection from) {
-        messagesIn.inc();
-        from.socket().countPublished(1);
+    public void published(CommandConnection from, int messages) {
+        messagesIn.inc(messages);
+        from.socket().countPublished(messages);
     }
 
     public void delivered(CommandConnection to, int messages) {

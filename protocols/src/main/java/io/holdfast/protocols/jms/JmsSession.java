@@ -98,7 +98,7 @@ public final class JmsSession {
 
     private CompletableFuture<Boolean> publish(
             JmsDestination to, BrokerMessage message, long bytes, @Nullable JmsTransaction transaction) {
-        metrics.published(connection);
+        metrics.published(connection, 1);
         if (isClosed) {
             throw Refusal.invalid("connect again: the connection is closed");
         }

@@ -151,7 +151,7 @@ final class NsqConnection implements CommandConnection.Protocol {
                 command.name(),
                 publisher.publish(NsqTopics.stored(command.word(1), "BAD_TOPIC"), messages, delayMs),
                 NsqFrames.OK);
-        messages.forEach(message -> gateway.metrics.published(connection));
+        gateway.metrics.published(connection, messages.size());
     }
 
     private void subscribe(NsqCommand command) {

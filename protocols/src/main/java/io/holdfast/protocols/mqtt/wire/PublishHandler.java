@@ -51,7 +51,7 @@ final class PublishHandler {
         LiveMessage message = properties.toMessage(subject, ByteBufUtil.getBytes(packet.payload()));
         Publication publication =
                 new Publication(message, qos, packet.fixedHeader().isRetain());
-        context.metrics.published(context.connection);
+        context.metrics.published(context.connection, 1);
         switch (qos) {
             case AT_MOST_ONCE -> context.session.publish(publication);
             case AT_LEAST_ONCE -> answerWhenStored(qos, packetId, context.session.store(publication));

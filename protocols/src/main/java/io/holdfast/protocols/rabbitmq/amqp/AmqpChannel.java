@@ -98,7 +98,7 @@ final class AmqpChannel {
         if (publish.address().isImmediate()) {
             throw new AmqpError(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         }
-        context.metrics().published(context.connection());
+        context.metrics().published(context.connection(), 1);
         if (transaction == null) {
             confirms.publish(publish, command.bytes());
         } else {

@@ -70,7 +70,7 @@ final class SendHandler {
 
     private CompletableFuture<Void> publish(
             StompFrame frame, StompDestination destination, BrokerMessage message, @Nullable Transaction transaction) {
-        context.metrics().published(context.connection());
+        context.metrics().published(context.connection(), 1);
         if (transaction != null) {
             transaction.send(destination, message);
             pauseIfAsked();
