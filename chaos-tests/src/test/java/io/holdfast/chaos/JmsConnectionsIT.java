@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.chaos.workload.JmsLibrary;
-import io.holdfast.client.ConnectionFilter;
-import io.holdfast.client.ConnectionSummary;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
@@ -44,16 +41,7 @@ class JmsConnectionsIT extends JmsServers {
         next(session.createConsumer(queue));
         String protocol = target.library == JmsLibrary.QPID ? "amqp10" : "openwire";
 
-        ConnectionSummary found = client.connections()
-                .list(new ConnectionFilter(id, List.of(protocol), null), "", 0)
-                .connections()
-                .get(0);
-        assertThat(List.of(
-                        found.held(),
-                        found.published().total(),
-                        found.delivered().total()))
-                .containsOnly(1L);
-        client.connections().close(found.client().connectionId(), "it hangs");
+        ListedConnections.closeHolderOfOneMessage(client, id, protocol, "it hangs");
 
         assertThat(notice).succeedsWithin(RunningCluster.PATIENCE);
         assertThat(next(target.session().createConsumer(queue)).getJMSRedelivered())

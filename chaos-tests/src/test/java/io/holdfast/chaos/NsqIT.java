@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.chaos.workload.NsqSocket;
 import io.holdfast.chaos.workload.NsqSocket.Frame;
-import io.holdfast.client.ConnectionFilter;
-import io.holdfast.client.ConnectionSummary;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SettledRetention;
@@ -302,16 +300,7 @@ class NsqIT {
         socket.subscribe("listed", "c", 1);
         socket.next();
 
-        ConnectionSummary found = client.connections()
-                .list(new ConnectionFilter("worker-7", List.of("nsq"), null), "", 0)
-                .connections()
-                .get(0);
-        assertThat(List.of(
-                        found.held(),
-                        found.published().total(),
-                        found.delivered().total()))
-                .containsOnly(1L);
-        client.connections().close(found.client().connectionId(), "it hangs");
+        ListedConnections.closeHolderOfOneMessage(client, "worker-7", "nsq", "it hangs");
         assertThat(socket.next().text()).contains("it hangs");
     }
 }

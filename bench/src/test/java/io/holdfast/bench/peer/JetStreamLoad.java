@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -75,10 +74,7 @@ final class JetStreamLoad {
         Map<String, String> given = PeerLoad.byKey(arguments);
         Rounds rounds = new Rounds(given);
         Rounds.exitOnFailure();
-        Map<String, JetStreamLoad> systems = new LinkedHashMap<>();
-        for (String cluster : given.get("clusters").split(" ")) {
-            systems.put(cluster.split("@")[0], new JetStreamLoad(cluster.split("@")[1], rounds));
-        }
+        Map<String, JetStreamLoad> systems = rounds.connect(given.get("clusters"), JetStreamLoad::new);
         for (String load : given.get("loads").split(",")) {
             if (load.equals("keys") || load.equals("overwrites")) {
                 for (var system : systems.entrySet()) {

@@ -8,7 +8,6 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -38,10 +37,7 @@ final class JmsLoad {
         Map<String, String> given = PeerLoad.byKey(arguments);
         Rounds rounds = new Rounds(given);
         Rounds.exitOnFailure();
-        Map<String, JmsLoad> systems = new LinkedHashMap<>();
-        for (String cluster : given.get("clusters").split(" ")) {
-            systems.put(cluster.split("@")[0], new JmsLoad(cluster.split("@")[1], rounds));
-        }
+        Map<String, JmsLoad> systems = rounds.connect(given.get("clusters"), JmsLoad::new);
         for (String producers : given.get("producers").split(",")) {
             rounds.compare(
                     "producers: " + producers,

@@ -27,6 +27,10 @@ final class Rounds {
     /** The processor times are per message. */
     record Sample(double perSecond, double serverMicros, double clientMicros) {}
 
+    interface Connector<T> {
+        T connect(String addresses, Rounds rounds) throws Exception;
+    }
+
     interface Load {
         Sample run(String variant, Duration time) throws Exception;
     }
@@ -119,5 +123,14 @@ final class Rounds {
 
     private static double median(List<Sample> runs, ToDoubleFunction<Sample> figure) {
         return Results.median(runs.stream().mapToDouble(figure));
+    }
+
+    /** Connects to each of the clusters, which are NAME@ADDRESSES with spaces between them. */
+    <T> Map<String, T> connect(String clusters, Connector<T> connector) throws Exception {
+        Map<String, T> systems = new LinkedHashMap<>();
+        for (String cluster : clusters.split(" ")) {
+            systems.put(cluster.split("@")[0], connector.connect(cluster.split("@")[1], this));
+        }
+        return systems;
     }
 }

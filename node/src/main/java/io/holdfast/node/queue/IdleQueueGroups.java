@@ -60,15 +60,19 @@ public final class IdleQueueGroups implements AutoCloseable {
         return uses.computeIfAbsent(group.getGroupId(), id -> new Use(new AtomicLong(), new AtomicInteger()));
     }
 
+    private static boolean isWatched(GroupRow group) {
+        return group.getConfig().hasStreamConsumer() || group.getConfig().getEphemeral();
+    }
+
     public void used(GroupRow group) {
-        if (group.getConfig().hasStreamConsumer() || group.getConfig().getEphemeral()) {
+        if (isWatched(group)) {
             of(group).idleMs.set(0);
         }
     }
 
     /** A member waits for records until the future completes. */
     void waits(GroupRow group, CompletableFuture<?> wait) {
-        if (group.getConfig().hasStreamConsumer() || group.getConfig().getEphemeral()) {
+        if (isWatched(group)) {
             AtomicInteger waiting = of(group).waiting;
             waiting.incrementAndGet();
             wait.whenComplete((ok, failure) -> waiting.decrementAndGet());
