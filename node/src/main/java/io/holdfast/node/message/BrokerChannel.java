@@ -33,10 +33,10 @@ public interface BrokerChannel {
 
     CompletableFuture<Optional<GetResult>> get(String queue);
 
-    /**
-     * @param token empty for the first page
-     * @param messagesMax 0 only checks that the client may browse the queue
-     */
+    /** Fails like {@link #browse}, and reads nothing. */
+    CompletableFuture<?> checkMayBrowse(String queue);
+
+    /** @param token empty for the first page */
     CompletableFuture<BrowsedPage> browse(RequestContext context, String queue, String token, int messagesMax);
 
     /**

@@ -118,7 +118,7 @@ public final class JmsConsumer implements MessageReceiver {
     /** A browser of JMS can throw only at its start. Later, a refusal looks like the end of the queue. */
     private CompletableFuture<QueueConsumer> browse(String queue, ConsumerOptions options) {
         return session.channel
-                .browse(connection.context(), queue, "", 0)
+                .checkMayBrowse(queue)
                 .thenApplyAsync(
                         allowed -> new BrowsingConsumer(connection, session.channel, queue, options, this),
                         connection.loop());

@@ -136,18 +136,24 @@ final class ChannelConsumers implements OpenCall {
                         .map(message -> new GetResult(message, got.remaining(), got.isCounted())));
     }
 
+    CompletableFuture<?> checkMayBrowse(String queue) {
+        return findToBrowse(contexts.get(), queue);
+    }
+
     CompletableFuture<BrowsedPage> browse(RequestContext context, String queue, String token, int messagesMax) {
-        return find(context, queue).thenCompose(source -> {
+        return findToBrowse(context, queue)
+                .thenCompose(source -> all.browse(context, source.queue(), token, messagesMax)
+                        .thenApply(page -> new BrowsedPage(
+                                page.messages().stream()
+                                        .map(one -> HeldMessages.shown(one, source.hidesUserId()))
+                                        .toList(),
+                                page.next())));
+    }
+
+    private CompletableFuture<SourceQueue> findToBrowse(RequestContext context, String queue) {
+        return find(context, queue).thenApply(source -> {
             FeatureLevel.require(all.node.state().image(), FeatureLevel.THIRD, "a browser");
-            if (messagesMax == 0) {
-                return CompletableFuture.completedFuture(new BrowsedPage(List.of(), token));
-            }
-            return all.browse(context, source.queue(), token, messagesMax)
-                    .thenApply(page -> new BrowsedPage(
-                            page.messages().stream()
-                                    .map(one -> HeldMessages.shown(one, source.hidesUserId()))
-                                    .toList(),
-                            page.next()));
+            return source;
         });
     }
 

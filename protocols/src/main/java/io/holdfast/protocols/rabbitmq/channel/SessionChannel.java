@@ -106,6 +106,11 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
+    public CompletableFuture<?> checkMayBrowse(String queue) {
+        return consumers.checkMayBrowse(queue);
+    }
+
+    @Override
     public CompletableFuture<BrowsedPage> browse(RequestContext context, String queue, String token, int messagesMax) {
         return consumers.browse(context, queue, token, messagesMax);
     }

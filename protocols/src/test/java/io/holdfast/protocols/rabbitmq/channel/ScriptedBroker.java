@@ -112,7 +112,12 @@ public final class ScriptedBroker {
         @Override
         public CompletableFuture<BrowsedPage> browse(
                 RequestContext context, String queue, String token, int messagesMax) {
-            throw new UnsupportedOperationException();
+            return request("browse " + token);
+        }
+
+        @Override
+        public CompletableFuture<?> checkMayBrowse(String queue) {
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override
