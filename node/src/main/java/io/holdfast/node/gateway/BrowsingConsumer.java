@@ -1,5 +1,7 @@
 package io.holdfast.node.gateway;
 
+import io.holdfast.consensus.Retry;
+import io.holdfast.consensus.Timer;
 import io.holdfast.node.message.BrokerChannel;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.BrowsedPage;
@@ -11,6 +13,8 @@ import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.MessageSelector;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.Errors;
+import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Gives a receiver the messages of a queue, page by page, and leaves them there. A settlement only returns credit. On the event loop. */
 public final class BrowsingConsumer implements QueueConsumer {
     private static final int PAGE_MESSAGES = 200;
+    private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     private final CommandConnection connection;
     private final BrokerChannel channel;
@@ -55,13 +60,9 @@ public final class BrowsingConsumer implements QueueConsumer {
         if (granted == 0) {
             return;
         }
-        connection
-                .deliverResult(
-                        context -> channel.browse(context, queue, token, granted),
-                        page -> page.messages().stream()
-                                .mapToLong(one -> one.body().size())
-                                .sum(),
-                        page -> pass(page, granted))
+        Timer timer = (task, nanos) -> connection.schedule(Duration.ofNanos(nanos), () -> connection.execute(task));
+        Retry.every(RETRY_AFTER, timer)
+                .run(() -> deliverPage(granted), failure -> !isCancelled && isShortage(failure))
                 .thenCompose(ok -> CompletableFuture.allOf(received))
                 .whenCompleteAsync(
                         (ok, failure) -> {
@@ -77,6 +78,21 @@ public final class BrowsingConsumer implements QueueConsumer {
                             }
                         },
                         connection::execute);
+    }
+
+    /** A browser waits like a consumer, because a program of JMS would take a refusal for the end of the queue. */
+    private static boolean isShortage(Throwable failure) {
+        ErrorReason reason = Errors.refusal(failure).reason();
+        return reason == ErrorReason.ERROR_REASON_OVERLOADED || reason == ErrorReason.ERROR_REASON_QUOTA_EXCEEDED;
+    }
+
+    private CompletableFuture<Void> deliverPage(int granted) {
+        return connection.deliverResult(
+                context -> channel.browse(context, queue, token, granted),
+                page -> page.messages().stream()
+                        .mapToLong(one -> one.body().size())
+                        .sum(),
+                page -> pass(page, granted));
     }
 
     private void pass(BrowsedPage page, int granted) {
