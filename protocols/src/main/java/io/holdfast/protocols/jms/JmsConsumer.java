@@ -59,6 +59,7 @@ public final class JmsConsumer implements MessageReceiver {
     private final Deque<HeldMessage> unsent = new ArrayDeque<>(0);
     private CompletableFuture<Void> allSent = DONE;
     private CompletableFuture<?> sending = DONE;
+    private CompletableFuture<Void> lastDrain = DONE;
     private CompletableFuture<QueueConsumer> inQueue = CompletableFuture.completedFuture(() -> DONE);
     private boolean awaitsCredit;
     private boolean isClosed;
@@ -145,9 +146,30 @@ public final class JmsConsumer implements MessageReceiver {
         sendUnsent();
     }
 
-    /** Completes on the event loop when the client has got the ready messages, or a browser all. */
+    /**
+     * Completes on the event loop when the client has got the ready messages, or a browser all. A later call replaces this one, which then never
+     * completes: the requests of a client that does not read must not pile up.
+     */
     public CompletableFuture<Void> drained() {
-        return inQueue.thenCompose(QueueConsumer::drained).thenComposeAsync(ok -> allSent, connection.loop());
+        boolean isIdle = lastDrain.isDone();
+        lastDrain = new CompletableFuture<>();
+        if (isIdle) {
+            drain(lastDrain);
+        }
+        return lastDrain;
+    }
+
+    private void drain(CompletableFuture<Void> asked) {
+        inQueue.thenCompose(QueueConsumer::drained)
+                .exceptionally(neverStarted -> null)
+                .thenComposeAsync(ok -> allSent, connection.loop())
+                .thenRun(() -> {
+                    if (asked.equals(lastDrain)) {
+                        asked.complete(null);
+                    } else {
+                        drain(lastDrain);
+                    }
+                });
     }
 
     @Override

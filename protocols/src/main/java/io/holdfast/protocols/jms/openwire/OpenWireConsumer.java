@@ -52,6 +52,7 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
     private final LongSupplier sequences;
     private final long firstSequence;
     private final JmsConsumer consumer;
+    private final Runnable whenEnded;
 
     /** For the ids of messages from other protocols. */
     private final ProducerId producer = new ProducerId("ID:holdfast-" + UUID.randomUUID() + ":0:0");
@@ -69,7 +70,10 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
     /** Completes when the pull has its answer. */
     private CompletableFuture<Void> pull = DONE;
 
-    OpenWireConsumer(JmsSession jms, OpenWireOutput output, ConsumerInfo info, LongSupplier sequences) {
+    /** @param whenEnded runs if the node ends it, because its client need not remove it then */
+    OpenWireConsumer(
+            JmsSession jms, OpenWireOutput output, ConsumerInfo info, LongSupplier sequences, Runnable whenEnded) {
+        this.whenEnded = whenEnded;
         this.output = output;
         this.sequences = sequences;
         firstSequence = sequences.getAsLong();
@@ -247,6 +251,7 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
             return;
         }
         close(RemoveInfo.LAST_DELIVERED_UNKNOWN);
+        whenEnded.run();
         if (isBrowser) { // its client would wait for ever
             output.send(dispatch());
         }

@@ -174,7 +174,8 @@ final class OpenWireSession {
         if (known != null) {
             return known;
         }
-        OpenWireConsumer consumer = new OpenWireConsumer(jms, output, info, () -> ++sequence);
+        OpenWireConsumer consumer =
+                new OpenWireConsumer(jms, output, info, () -> ++sequence, () -> consumers.remove(id));
         consumers.put(id, consumer);
         return consumer.start()
                 .whenCompleteAsync(
