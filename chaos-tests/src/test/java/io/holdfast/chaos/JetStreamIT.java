@@ -172,6 +172,7 @@ class JetStreamIT {
         load.get();
         other.run(0, "backup restore " + folder + " --topic saved");
 
+        assertThat(appendedAtOther("saved")).isGreaterThanOrEqualTo(6);
         JetStreamUser restored = user(other, 1, "saved");
         assertThat(restored.messages()).isEqualTo(6);
         assertThat(restored.fetch("c", 5))
@@ -179,6 +180,10 @@ class JetStreamIT {
                 .containsExactlyInAnyOrder("b", "d", "x", "y", "z");
         restored.publish("a");
         assertThat(restored.messages()).isEqualTo(6);
+    }
+
+    private static double appendedAtOther(String topic) {
+        return other.cluster().metric(1, "holdfast_topic_appended_records_total{topic=\"" + topic + "\"}");
     }
 
     @Test
@@ -189,6 +194,7 @@ class JetStreamIT {
         user.publish("abcd");
         try (var mirror = other.mirror(site, "copied")) {
             other.awaitEqual(site, "copied");
+            await("the count of the copies", PATIENCE, () -> appendedAtOther("copied") >= 4);
             user.work("c", 1);
             user.call("STREAM.MSG.DELETE.@", "seq:2");
             user.publish("c");

@@ -70,12 +70,18 @@ public final class BackupOperations {
     }
 
     private CompletableFuture<RestoreBatchesResponse> restore(GroupId group, RestoreBatchesRequest request) {
-        return limited(() -> appends.restore(
-                        group,
-                        request.hasSkipFrom() ? request.getSkipFrom() : null,
-                        request.getFirstOffset(),
-                        request.getAppendTimeMs(),
-                        batches(request)))
+        return limited(() -> {
+                    List<Placed> batches = batches(request);
+                    return counted(
+                            group,
+                            batches,
+                            appends.restore(
+                                    group,
+                                    request.hasSkipFrom() ? request.getSkipFrom() : null,
+                                    request.getFirstOffset(),
+                                    request.getAppendTimeMs(),
+                                    batches));
+                })
                 .thenApply(end -> RestoreBatchesResponse.newBuilder()
                         .setHeader(node.headers().header())
                         .setNextOffset(end)
@@ -90,15 +96,25 @@ public final class BackupOperations {
         long start = node.state().image().holds().keepRecords() ? 0 : request.getStartOffset();
         List<Placed> batches = batches(request.getBatches());
         PartitionReplica replica = batches.isEmpty() ? appends.leaderReplica(group) : appends.leaderWithSpace(group);
-        return limited(() -> replica.commands()
-                .copy(
-                        MirrorCopy.newBuilder()
-                                .setEpoch(request.getEpoch())
-                                .setFromOffset(request.getBatches().getFirstOffset())
-                                .setNextOffset(request.getNextOffset())
-                                .setStartOffset(start)
-                                .build(),
-                        batches));
+        MirrorCopy copy = MirrorCopy.newBuilder()
+                .setEpoch(request.getEpoch())
+                .setFromOffset(request.getBatches().getFirstOffset())
+                .setNextOffset(request.getNextOffset())
+                .setStartOffset(start)
+                .build();
+        return limited(() -> counted(group, batches, replica.commands().copy(copy, batches)));
+    }
+
+    /** As with the batches of producers, one that is sent again counts again. */
+    private CompletableFuture<Long> counted(GroupId group, List<Placed> batches, CompletableFuture<Long> write) {
+        long records = batches.stream()
+                .mapToLong(one -> new RecordBatch(one.bytes()).recordCount())
+                .sum();
+        long bytes = batches.stream().mapToLong(one -> one.bytes().remaining()).sum();
+        return write.thenApply(end -> {
+            node.metrics().appended(group.topicId(), records, bytes);
+            return end;
+        });
     }
 
     /** These batches bypass the queue of appends, so they have a limit of their own. */
