@@ -56,6 +56,10 @@ public final class Rates<K> {
         return (known.last.position - known.before.position) * 1e9 / (nanos - known.before.nanos);
     }
 
+    public synchronized void forget(K key) {
+        progress.remove(key);
+    }
+
     public synchronized void clear() {
         progress.clear();
     }

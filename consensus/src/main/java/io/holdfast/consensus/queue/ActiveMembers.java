@@ -46,6 +46,10 @@ final class ActiveMembers {
         turns.computeIfPresent(groupId, (id, turn) -> turn.member.equals(member) ? null : turn);
     }
 
+    synchronized void forget(long groupId) {
+        turns.remove(groupId);
+    }
+
     synchronized void clear() {
         turns.clear();
     }

@@ -90,6 +90,9 @@ final class Dispatcher {
 
     /** Called when a group was deleted. */
     void forget(long groupId) {
+        activeMembers.forget(groupId);
+        credits.remove(groupId);
+        rounds.remove(groupId);
         selections.members.forget(groupId);
         keyed.forget(groupId);
     }

@@ -374,6 +374,7 @@ public final class QueueCoordinator {
         });
         dispatcher.tick();
         deleted.forEach(dispatcher::forget);
+        deleted.forEach(rates::forget);
         deleted.forEach(groupId -> change(table ->
                 operation(groupId).setClose(QueueClose.getDefaultInstance()).build()));
         if (!overdue.isEmpty()) {

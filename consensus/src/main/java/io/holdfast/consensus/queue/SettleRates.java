@@ -30,6 +30,11 @@ final class SettleRates {
         return rates.perSecond(groupId, System.nanoTime());
     }
 
+    synchronized void forget(long groupId) {
+        rates.forget(groupId);
+        settled.remove(groupId);
+    }
+
     synchronized void clear() {
         rates.clear();
         settled.clear();

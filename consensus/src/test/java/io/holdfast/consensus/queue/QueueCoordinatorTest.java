@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.QueueOpen;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.Outcome;
+import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.Start;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -284,5 +285,21 @@ class QueueCoordinatorTest {
         coordinator.tick();
         assertThat(partition.table.state(GROUP)).isNull();
         assertThat(queues.acquire(1)).isCompletedExceptionally();
+    }
+
+    @Test
+    void shouldKeepNothingOfADeletedGroup() {
+        queues.order = QueueOrder.QUEUE_ORDER_EXCLUSIVE;
+        partition.append("a", "b");
+        queues.acquire(2)
+                .join()
+                .forEach(record -> queues.settle(Outcome.OUTCOME_ACCEPT, record).join());
+
+        queues.deleted = true;
+        coordinator.tick();
+        queues.deleted = false; // only the same id can show what is left
+
+        assertThat(coordinator.views().describe(GROUP).getSettledPerSecond()).isZero();
+        assertThat(offsets(queues.acquire("n", 2))).containsExactly(0L, 1L);
     }
 }
