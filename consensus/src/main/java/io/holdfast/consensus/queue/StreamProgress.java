@@ -105,6 +105,10 @@ public final class StreamProgress {
             state.runs().all().stream()
                     .filter(run -> run.status().phase() == RunPhase.RUN_PHASE_DONE)
                     .forEach(run -> finished.add(Range.closedOpen(run.from(), run.to())));
+            // The record of a restored letter is settled already.
+            state.dead()
+                    .oldest(Integer.MAX_VALUE)
+                    .forEach(letter -> finished.remove(Range.closedOpen(letter.getOffset(), letter.getOffset() + 1)));
             return finished;
         });
     }

@@ -4,10 +4,12 @@ import static io.holdfast.consensus.queue.TestQueues.GROUP;
 import static io.holdfast.consensus.queue.TestQueues.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Range;
 import io.holdfast.consensus.AwakeClock;
 import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueOpen;
 import io.holdfast.internal.v1.QueueOperation;
+import io.holdfast.internal.v1.QueueRestore;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueOrder;
@@ -301,5 +303,21 @@ class QueueCoordinatorTest {
 
         assertThat(coordinator.views().describe(GROUP).getSettledPerSecond()).isZero();
         assertThat(offsets(queues.acquire("n", 2))).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void shouldNotLetAStreamDropTheRecordOfARestoredDeadLetter() {
+        partition.append("a", "b", "c", "d");
+        queues.acquire(1).join();
+
+        QueueRestore.Builder part = QueueRestore.newBuilder();
+        part.addSettledBuilder().setFrom(1).setTo(2);
+        part.addDeadBuilder().setOffset(2);
+        coordinator.operators().restore(GROUP, part.build()).join();
+
+        assertThat(new StreamProgress(partition, null, GROUP, queues.of(GROUP))
+                        .finished()
+                        .asRanges())
+                .containsExactly(Range.closedOpen(1L, 2L));
     }
 }
