@@ -101,6 +101,18 @@ class JetStreamIT {
     }
 
     @Test
+    void shouldServeAStreamWhileADeletedGroupDrains() throws Exception {
+        JetStreamUser user = user(site, 1, "drained").create("retention:'interest'");
+        site.run(0, "topic create letters");
+        site.run(0, "queue create drained g --dead-letter-topic letters");
+        user.publish("a");
+
+        site.run(0, "queue delete drained g");
+
+        await("the end of the interest", PATIENCE, () -> user.messages() == 0);
+    }
+
+    @Test
     void shouldCompareAndSetFromTheCommandLine() throws Exception {
         site.run(0, "topic create stock --stream --subjects stock.> --retain-per-subject 2");
         assertThat(site.run(0, "stream append stock stock.a one").strip()).isEqualTo("0");

@@ -18,6 +18,7 @@ import io.holdfast.consensus.stream.StreamSearch;
 import io.holdfast.consensus.subject.ReplicaSubjects;
 import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.consensus.transaction.OpenTransactions;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueRow;
 import io.holdfast.internal.v1.QueueSeal;
 import io.holdfast.storage.log.LogSlice;
@@ -128,13 +129,10 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
                 : replica().activate();
     }
 
-    /** @throws Refusal if the group is unknown */
-    public StreamProgress streamProgress(long groupId) {
-        QueuePolicy policy = policies.of(groupId);
-        if (policy == null) {
-            throw Dispatcher.noSuchGroup();
-        }
-        return new StreamProgress(this, stream, groupId, policy);
+    /** @param group can be a deleted one that still drains */
+    public StreamProgress streamProgress(GroupRow group) {
+        QueuePolicy policy = QueuePolicy.of(group.getTopic(), group.getConfig(), GroupStart.of(group));
+        return new StreamProgress(this, stream, group.getGroupId(), policy);
     }
 
     /** The snapshots of which the partition has a state. Does not activate it. */

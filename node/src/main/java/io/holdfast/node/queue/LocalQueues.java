@@ -341,7 +341,7 @@ public final class LocalQueues {
 
     /** Of a group of a stream. The replica need not lead any more. */
     StreamProgress streamProgress(GroupRow group) {
-        return state.requireReplica(state.group(group, 0)).queues().streamProgress(group.getGroupId());
+        return state.requireReplica(state.group(group, 0)).queues().streamProgress(group);
     }
 
     public IdleQueueGroups idle() {

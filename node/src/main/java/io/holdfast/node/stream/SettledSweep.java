@@ -33,7 +33,7 @@ final class SettledSweep {
         List<Group> now = current.stream()
                 .map(row -> new Group(
                         StreamFilter.of(row.getConfig().getSubjectsList(), 0),
-                        replica.queues().streamProgress(row.getGroupId()).finished()))
+                        replica.queues().streamProgress(row).finished()))
                 .toList();
         boolean isSame = current.equals(rows);
         for (int i = 0; isSame && i < now.size(); i++) {

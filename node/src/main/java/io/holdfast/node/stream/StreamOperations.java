@@ -259,7 +259,7 @@ final class StreamOperations {
                 idle.used(group);
             }
             return CompletableFuture.completedFuture(replica.queues()
-                    .streamProgress(group.getGroupId())
+                    .streamProgress(group)
                     .describe()
                     .setHeader(node.headers().header())
                     .setGroup(QueueGroupOperations.toApi(group))
