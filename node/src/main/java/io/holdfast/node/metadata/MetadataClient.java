@@ -1,7 +1,9 @@
 package io.holdfast.node.metadata;
 
 import com.google.common.collect.Comparators;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -24,7 +26,6 @@ import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -35,7 +36,7 @@ import java.util.function.Supplier;
  * long as it is certain that nothing was written. Any thread; never blocks.
  */
 public final class MetadataClient {
-    private static final long RETRY_MS = 50;
+    private static final Duration RETRY_AFTER = Duration.ofMillis(50);
     private static final Duration KNOWN_PATIENCE = Duration.ofSeconds(3);
 
     private final MetadataReplica replica;
@@ -75,12 +76,8 @@ public final class MetadataClient {
         MetadataCommand stamped =
                 command.toBuilder().setNowMs(WallClock.millis()).build();
         long deadline = System.nanoTime() + timeout.toNanos();
-        CompletableFuture<MetadataReply> result = new CompletableFuture<>();
-        attempt(
-                () -> replica.group().isLeader() ? replica.submit(stamped) : forward(stamped, deadline),
-                RetryWindow.until(deadline),
-                result);
-        return result;
+        return withRetries(
+                () -> replica.group().isLeader() ? replica.submit(stamped) : forward(stamped, deadline), deadline);
     }
 
     /**
@@ -88,12 +85,8 @@ public final class MetadataClient {
      * answers in time.
      */
     public CompletableFuture<MetadataImage> current(Duration timeout) {
-        CompletableFuture<MetadataImage> result = new CompletableFuture<>();
-        attempt(
-                () -> replica.isLed() ? replica.current() : follower.current(),
-                RetryWindow.until(System.nanoTime() + timeout.toNanos()),
-                result);
-        return result;
+        return withRetries(
+                () -> replica.isLed() ? replica.current() : follower.current(), System.nanoTime() + timeout.toNanos());
     }
 
     /**
@@ -182,27 +175,23 @@ public final class MetadataClient {
                 .hello(request));
     }
 
-    private <T> void attempt(Supplier<CompletableFuture<T>> action, RetryWindow window, CompletableFuture<T> result) {
-        action.get().whenComplete((answer, failure) -> {
-            if (answer != null) {
-                result.complete(answer);
-                return;
-            }
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            boolean again = cause instanceof Refusal refusal
-                    && refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
-                    && window.isOpenAfter(TimeUnit.MILLISECONDS.toNanos(RETRY_MS))
-                    && !MissingMajority.endsRetries(state, GroupId.METADATA, window);
-            if (again) {
-                timer.schedule(() -> attempt(action, window, result), RETRY_MS, TimeUnit.MILLISECONDS);
-            } else {
-                result.completeExceptionally(
-                        cause == null
-                                ? new IllegalStateException("the answer is missing")
-                                : MissingMajority.explain(state, GroupId.METADATA, cause));
-            }
-        });
+    private <T> CompletableFuture<T> withRetries(Supplier<CompletableFuture<T>> action, long deadline) {
+        RetryWindow window = RetryWindow.until(deadline);
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Retry.every(RETRY_AFTER, Timer.of(timer))
+                .run(action, failure -> mayRepeat(failure, window))
+                .whenComplete((answer, failure) -> FutureFailures.completeOrFail(
+                        result,
+                        answer,
+                        failure == null ? null : MissingMajority.explain(state, GroupId.METADATA, failure)));
+        return result;
+    }
+
+    private boolean mayRepeat(Throwable failure, RetryWindow window) {
+        return FutureFailures.of(failure) instanceof Refusal refusal
+                && refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
+                && window.isOpenAfter(RETRY_AFTER.toNanos())
+                && !MissingMajority.endsRetries(state, GroupId.METADATA, window);
     }
 
     private CompletableFuture<MetadataReply> forward(MetadataCommand command, long deadline) {
