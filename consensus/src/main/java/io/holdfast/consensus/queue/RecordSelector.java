@@ -48,7 +48,10 @@ final class RecordSelector {
 
     private final Candidates ofAll;
 
-    /** The records that were selected so far, with their members. */
+    /**
+     * The member for which each offset was selected so far; empty for an expired record. Members with a selector have candidates of their
+     * own, so several can meet the same record.
+     */
     private final Map<Long, String> takenBy = new HashMap<>();
 
     private final KeyedGroup.Heads heads;
