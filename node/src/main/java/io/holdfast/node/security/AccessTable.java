@@ -253,7 +253,7 @@ final class AccessTable {
                 StreamServiceGrpc.getCopyGapsMethod(),
                 one -> List.of(
                         one.getMirrorEpoch() == 0
-                                ? Need.topic(ACTION_ALTER, one.getTopic())
+                                ? Need.topic(ACTION_DELETE, one.getTopic())
                                 : Need.cluster(ACTION_ALTER)));
         put(StreamServiceGrpc.getPurgeStreamMethod(), topic(ACTION_DELETE, one -> one.getTopic()));
         put(

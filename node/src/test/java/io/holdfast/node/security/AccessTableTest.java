@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.CopyGapsRequest;
 import io.holdfast.v1.CreateSnapshotRequest;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
@@ -21,6 +22,7 @@ import io.holdfast.v1.RedrivePlannedDeadLettersRequest;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekTarget;
 import io.holdfast.v1.SnapshotServiceGrpc;
+import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.TopicEntry;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.UpdateTopicRequest;
@@ -139,5 +141,12 @@ class AccessTableTest {
         assertThat(table.rule(ConsumerGroupServiceGrpc.getSeekConsumerGroupMethod())
                         .needs(seek))
                 .containsExactly(Need.group(Action.ACTION_ALTER, "audit"), Need.topic(Action.ACTION_CONSUME, "jobs"));
+    }
+
+    @Test
+    void shouldAskForTheSameToRestoreGapsAsToDeleteRecords() {
+        assertThat(table.rule(StreamServiceGrpc.getCopyGapsMethod())
+                        .needs(CopyGapsRequest.newBuilder().setTopic("stock").build()))
+                .containsExactly(Need.topic(Action.ACTION_DELETE, "stock"));
     }
 }
