@@ -28,6 +28,7 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueConsumer;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueDelivery;
+import io.holdfast.client.QueueGroupAdmin;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueSettings;
 import io.holdfast.client.ReceivedRecord;
@@ -381,6 +382,46 @@ class MirrorIT {
             browser.see("This topic is a read-only mirror");
             assertThat(browser.errors()).isEmpty();
         }
+    }
+
+    @Test
+    void shouldNotMakeALastingTopicEphemeral() {
+        first.client()
+                .topics()
+                .create("brief", TopicConfig.builder().ephemeral(true).build());
+        second.client().topics().create("brief", 1, 1);
+        MirrorAdmin mirrors = second.client().mirrors();
+        mirrors.demote(mirrors.describe("brief").status());
+
+        assertThatThrownBy(() -> mirrors.follow(
+                        first.client().mirrors().describe("brief"),
+                        mirrors.describe("brief").status().epoch(),
+                        0))
+                .hasMessageContaining("is ephemeral");
+    }
+
+    @Test
+    void shouldReplaceAnEphemeralGroupThatTheSourceHasCreatedAgain() throws Exception {
+        QueueGroupAdmin groups = first.client().queueGroups();
+        first.client().topics().create("renewed", 1, 1);
+        groups.create(
+                "renewed",
+                "g",
+                QueueGroupConfig.builder().ephemeral(true).paused(true).build());
+        try (var mirror = second.mirror(first, "renewed")) {
+            await(
+                    "the group",
+                    PATIENCE,
+                    () -> second.client().queueGroups().list().stream()
+                            .anyMatch(group -> group.topic().equals("renewed")));
+        }
+        groups.delete("renewed", "g");
+        groups.create("renewed", "g", QueueGroupConfig.builder().build());
+
+        second.promote(first, "renewed");
+
+        assertThat(second.client().queueGroups().get("renewed", "g").config().ephemeral())
+                .isFalse();
     }
 
     @Test

@@ -343,6 +343,9 @@ public final class TopicOptions {
         if (config.compaction() != null) {
             text.append(", compacted");
         }
+        if (config.ephemeral()) {
+            text.append(", deleted with its last queue group");
+        }
         if (config.stream() != null) {
             text.append(", a stream");
             ConfigText.text(config.stream().toBuilder().jetstreamJson(null).build())

@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,6 +14,8 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueLeases;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.Settlement;
+import io.holdfast.client.StreamConfig;
+import io.holdfast.client.StreamConsumerConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.Node;
 import io.holdfast.record.HeaderNames;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -267,5 +271,40 @@ class TopicSubjectsTest {
 
         assertThat(subjectsOf("trees")).containsExactly("trees.>");
         assertThat(run(0, "", "permission", "list")).contains("consume subject trees.*.old");
+    }
+
+    @Test
+    void shouldRefuseToChangeWhatOnlyTheCreationDecides() {
+        client.topics().create("lasting", 1, 1);
+        client.topics()
+                .create(
+                        "brief",
+                        TopicConfig.builder().ephemeral(true).stream(
+                                        StreamConfig.builder().build())
+                                .build());
+        client.queueGroups()
+                .create(
+                        "brief",
+                        "g",
+                        QueueGroupConfig.builder().ephemeral(true).paused(true).build());
+        client.queueGroups()
+                .create(
+                        "brief",
+                        "c",
+                        QueueGroupConfig.builder()
+                                .streamConsumer(StreamConsumerConfig.builder().build())
+                                .build());
+
+        assertAll(Stream.of(
+                        "topics: {lasting: {ephemeral: true}}",
+                        "topics: {brief: {ephemeral: false}}",
+                        "topics: {brief: {stream: none}}",
+                        "topics: {brief: {queue-groups: {g: {ephemeral: false}}}}",
+                        "topics: {brief: {queue-groups: {c: {stream-consumer: none}}}}")
+                .map(file -> () -> assertThat(run(1, file, "apply", "-f", "-")).contains("1 not possible")));
+        assertThatThrownBy(() -> client.topics()
+                        .update("lasting", TopicConfig.builder().ephemeral(true).build()))
+                .hasMessageContaining("ephemeral");
+        assertThat(run(0, "", "topic", "describe", "brief")).contains("deleted with its last queue group");
     }
 }

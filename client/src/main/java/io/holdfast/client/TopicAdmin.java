@@ -114,9 +114,7 @@ public final class TopicAdmin {
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
                 .setUpdateMask(TopicMessages.allSettings(config));
-        if (config.partitioner() != Partitioner.RANGES) {
-            request.getUpdateMaskBuilder().addPaths("partitioner");
-        }
+
         try {
             return update(request.build());
         } catch (HoldfastException e) {

@@ -3,6 +3,7 @@ package io.holdfast.cli.backup;
 import io.holdfast.cli.backup.Snapshot.Keys;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.declare.ConfigText;
+import io.holdfast.cli.declare.CreationSettings;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Creates the topics of a restore. It first asks the cluster about all of them, so that a refusal leaves nothing behind. */
 final class TopicRestore {
@@ -42,8 +44,11 @@ final class TopicRestore {
             TopicConfig saved = saved(topic);
             Topic planned = present.containsKey(name) ? present.get(name) : validate(name, config(topic));
             if (planned.config().partitions() != topic.partitions().size()) {
-                throw new ConfigException("delete topic " + name + ", or restore it under another name: it has "
-                        + planned.config().partitions() + " partitions, so it is not from this backup");
+                throw notFromBackup(name, planned.config().partitions() + " partitions");
+            }
+            Optional<String> other = CreationSettings.difference(planned.config(), saved);
+            if (present.containsKey(name) && other.isPresent()) {
+                throw notFromBackup(name, "another " + other.get());
             }
             int copies = planned.config().replicas();
             replicas.put(topic.name(), copies);
@@ -58,6 +63,11 @@ final class TopicRestore {
             }
         }
         return notes;
+    }
+
+    private static ConfigException notFromBackup(String topic, String difference) {
+        return new ConfigException("delete topic " + topic + ", or restore it under another name: it has " + difference
+                + ", so it is not from this backup");
     }
 
     /** Tries the cluster's default number of replicas if it has too few nodes for that of the backup. */

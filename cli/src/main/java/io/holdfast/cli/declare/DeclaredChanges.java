@@ -135,13 +135,15 @@ final class DeclaredChanges {
                 if (config.partitions() < before.partitions()) {
                     throw new ImpossibleChangeException("the number of partitions of a topic can only grow");
                 }
-                if (config.partitioner() != before.partitioner()) {
-                    throw new ImpossibleChangeException("the partitioner of a topic cannot be changed");
-                }
+                CreationSettings.difference(before, config).ifPresent(setting -> refuse(setting, "topic"));
                 validate(() -> client.topics().validateUpdate(name, config));
             };
             update(where, before, config, check, () -> client.topics().update(name, config));
         }
+    }
+
+    private static void refuse(String setting, String owner) {
+        throw new ImpossibleChangeException("the " + setting + " of a " + owner + " cannot be changed");
     }
 
     private static void checkNo(@Nullable String obstacle) {
@@ -178,12 +180,7 @@ final class DeclaredChanges {
         } else {
             QueueGroupConfig changed = config.toBuilder().start(null).build(); // only a new group uses it
             Runnable check = () -> {
-                if (!Set.copyOf(config.subjects()).equals(Set.copyOf(before.subjects()))) {
-                    throw new ImpossibleChangeException("the subjects of a queue group cannot be changed");
-                }
-                if (!Objects.equals(config.filter(), before.filter())) {
-                    throw new ImpossibleChangeException("the filter of a queue group cannot be changed");
-                }
+                CreationSettings.difference(before, config).ifPresent(setting -> refuse(setting, "queue group"));
                 validateGroup(topic, changed, () -> client.queueGroups().validateUpdate(topic, name, changed));
             };
             update(where, before, changed, check, () -> client.queueGroups().update(topic, name, changed));

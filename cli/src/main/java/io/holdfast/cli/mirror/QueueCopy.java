@@ -2,6 +2,7 @@ package io.holdfast.cli.mirror;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.holdfast.cli.declare.CreationSettings;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
@@ -11,7 +12,6 @@ import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +47,7 @@ record QueueCopy(HoldfastClient client, MirroredTopic from, MirroredTopic to) {
                             to.name(),
                             group.name(),
                             config.toBuilder().start(Position.earliest()).build());
-        } else if (!Objects.equals(config.filter(), known.group().config().filter())
-                || !config.subjects().equals(known.group().config().subjects())) {
+        } else if (CreationSettings.difference(config, known.group().config()).isPresent()) {
             client.queueGroups().delete(to.name(), group.name()); // the source has created it again
             configure(group, null);
         } else if (!config.equals(withoutStart(known.group()))) {

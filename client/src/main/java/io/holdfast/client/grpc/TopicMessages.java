@@ -22,19 +22,16 @@ public final class TopicMessages {
     public static final FieldMask FIRST_SETTINGS =
             mask(field -> !field.getOptions().hasExtension(Common.featureLevel));
 
-    /** Names all fields of a configuration that can be changed. */
-    private static final FieldMask ALL_SETTINGS =
-            mask(field -> field.getNumber() != io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER
-                    && field.getNumber() != io.holdfast.v1.TopicConfig.EPHEMERAL_FIELD_NUMBER
-                    && field.getNumber() != io.holdfast.v1.TopicConfig.STREAM_FIELD_NUMBER);
-
     private TopicMessages() {}
 
-    /** The settings that an update replaces. Older nodes do not know those of a stream. */
+    /** Names each setting, but those that the creation decides only if they are set. Older nodes do not know them. */
     public static FieldMask allSettings(TopicConfig config) {
-        return config.stream() == null
-                ? ALL_SETTINGS
-                : ALL_SETTINGS.toBuilder().addPaths("stream").build();
+        return mask(field -> switch (field.getNumber()) {
+            case io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER -> config.partitioner() != Partitioner.RANGES;
+            case io.holdfast.v1.TopicConfig.STREAM_FIELD_NUMBER -> config.stream() != null;
+            case io.holdfast.v1.TopicConfig.EPHEMERAL_FIELD_NUMBER -> config.ephemeral();
+            default -> true;
+        });
     }
 
     /** Whether a configuration sets only {@link #FIRST_SETTINGS}. */

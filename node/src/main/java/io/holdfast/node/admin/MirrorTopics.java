@@ -78,6 +78,9 @@ public final class MirrorTopics {
         if (present != null && present.getConfig().hasStream() != config.hasStream()) {
             throw Refusal.invalid("delete topic '" + request.getTopic() + "': either it or its source is a stream");
         }
+        if (present != null && present.getConfig().getEphemeral() != config.getEphemeral()) {
+            throw Refusal.invalid("delete topic '" + request.getTopic() + "': either it or its source is ephemeral");
+        }
         if (config.hasStream()) {
             StreamSettings.checkNew(request.getTopic(), definition.getDeadLetters() || definition.hasEntry());
         }
