@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.cli.backup.DisturbedRestore;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
+import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
@@ -13,6 +15,7 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.SeekTarget;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -248,6 +251,38 @@ class ChosenRestoreTest {
         while (!client.topics().list().isEmpty()) {
             LockSupport.parkNanos(10_000_000);
         }
+    }
+
+    @Test
+    void shouldRestoreTheOtherOffsetsOfAGroupWhenOneOfItsTopicsVanishes() throws IOException {
+        client.consumerGroups().create("both", ConsumerGroupConfig.builder().build());
+        for (String topic : List.of("gone", "kept")) {
+            create(topic, "a", "b");
+            client.consumerGroups().seek("both", List.of(new SeekTarget(topic, 0, Position.offset(1))));
+        }
+        send(record("kept", "later").withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
+        backup("create");
+        client.consumerGroups().delete("both");
+        clear();
+
+        DisturbedRestore.run(client, folder, () -> client.topics().delete("gone"));
+
+        var restored = client.consumerGroups().describe("both").partitions();
+        client.consumerGroups().delete("both");
+        assertThat(restored)
+                .map(one -> one.partition().topic() + " " + one.committed())
+                .containsExactly("kept 1");
+    }
+
+    @Test
+    void shouldNotResumeALastingTopicInAnEphemeralOne() {
+        create("t", "a");
+        backup("create");
+        client.topics().create("brief", TopicConfig.builder().ephemeral(true).build());
+
+        assertThat(run("backup", "restore", folder.toString(), "--topic=t=brief", "--resume")
+                        .err())
+                .contains("not from this backup");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -257,27 +258,34 @@ final class GroupRestore {
                         .map(one -> TopicPartition.of(
                                 one.partition().topic(), one.partition().partition()))
                         .collect(Collectors.toSet());
-        List<SeekTarget> targets = new ArrayList<>();
+        Map<String, List<Committed>> missing = new LinkedHashMap<>();
         for (Committed one : choice.positions() == null ? List.<Committed>of() : group.committed()) {
             String topic = choice.newName(one.topic());
-            List<Long> ofTopic = ends.get(topic);
-            if (ofTopic != null
-                    && one.partition() < ofTopic.size()
+            if (one.partition() < ends.getOrDefault(topic, List.of()).size()
                     && !done.contains(TopicPartition.of(topic, one.partition()))) {
-                long start = starts.computeIfAbsent(
-                                topic, name -> client.topics().offsets(name, Position.earliest()))
-                        .get(one.partition());
-                long offset = Math.max(start, Math.min(one.offset(), ofTopic.get(one.partition())));
-                targets.add(new SeekTarget(
-                        topic,
-                        one.partition(),
-                        Position.offset(offset),
-                        Objects.requireNonNullElse(one.metadata(), "")));
+                missing.computeIfAbsent(topic, absent -> new ArrayList<>()).add(one);
             }
         }
-        if (!targets.isEmpty()) {
-            client.consumerGroups().seek(group.name(), targets);
-        }
+        // Topic by topic, so that a deleted one does not cost the group its other offsets.
+        missing.forEach((topic, offsets) ->
+                attempt("the offsets in " + topic + " of consumer group " + group.name(), List.of(topic), () -> {
+                    List<Long> first = starts.computeIfAbsent(
+                            topic, name -> client.topics().offsets(name, Position.earliest()));
+                    List<Long> last = ends.getOrDefault(topic, List.of());
+                    client.consumerGroups()
+                            .seek(
+                                    group.name(),
+                                    offsets.stream()
+                                            .map(one -> target(topic, one, first, last))
+                                            .toList());
+                }));
+    }
+
+    private static SeekTarget target(String topic, Committed saved, List<Long> starts, List<Long> ends) {
+        int partition = saved.partition();
+        long offset = Math.max(starts.get(partition), Math.min(saved.offset(), ends.get(partition)));
+        return new SeekTarget(
+                topic, partition, Position.offset(offset), Objects.requireNonNullElse(saved.metadata(), ""));
     }
 
     /** Gives a topic its settings, unless they would delete records that a failed group needs. A refusal does not stop other topics. */
