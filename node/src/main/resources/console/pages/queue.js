@@ -97,6 +97,7 @@ export default function open(page) {
   page.show(() => (state === undefined ? html`<h1>${name}</h1><p class="loading">Loading…</p>` : html`
     <p class="path"><a href="#/queues">Queues</a> / <a href="#/topics/${topic}">${topic}</a></p>
     <div class="title"><h1>${state.group.displayName || name}</h1> ${state.group.config.paused ? badge('paused', 'warn') : nothing}
+      ${state.group.config.ephemeral ? badge('ephemeral') : nothing}
       ${may.consume ? html`<button @click=${attempt(() => leaseOne(topic, name, reloadAll))}>Take one record</button>` : nothing}
       ${may.alter ? html`
         <button @click=${pause} title=${holdfast(['queue', state.group.config.paused ? 'resume' : 'pause', topic, name])}>${state.group.config.paused ? 'Resume' : 'Pause'}</button>

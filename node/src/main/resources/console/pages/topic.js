@@ -56,6 +56,7 @@ export default function open(page) {
       ${may.remove ? html`<button class="danger" @click=${() => remove(topic, states.total(name))}>Delete</button>` : nothing}
     </div>
     ${deadLetterNote(topic)}
+    ${topic.config.ephemeral ? html`<p class="muted">This topic is ephemeral: it is deleted with its last queue group.</p>` : nothing}
     ${mirrorNote(topic)}
     ${figures(topic, states.total(name))}
     ${states.total(name)?.records === 0 && minus(states.of(name)[0].end, 0) === 0 ? empty('No records yet.', produceHint(name)) : nothing}
