@@ -20,6 +20,7 @@ public record GroupBacklogs(List<Backlog> groups, List<Integer> missingNodes) {
      * @param deadLetters those of a queue group that were neither redriven nor purged
      * @param finishedPerSecond null if it is unknown
      * @param displayName see {@link QueueGroup}
+     * @param stalledFor the longest time for which a partition has had a backlog, and nothing has left it
      */
     public record Backlog(
             boolean isQueue,
@@ -29,7 +30,8 @@ public record GroupBacklogs(List<Backlog> groups, List<Integer> missingNodes) {
             @Nullable Duration oldestAge,
             long deadLetters,
             @Nullable Double finishedPerSecond,
-            String displayName) {
+            String displayName,
+            Duration stalledFor) {
         public Backlog(
                 boolean isQueue,
                 String topic,
@@ -37,7 +39,7 @@ public record GroupBacklogs(List<Backlog> groups, List<Integer> missingNodes) {
                 long records,
                 @Nullable Duration oldestAge,
                 long deadLetters) {
-            this(isQueue, topic, group, records, oldestAge, deadLetters, null, "");
+            this(isQueue, topic, group, records, oldestAge, deadLetters, null, "", Duration.ZERO);
         }
     }
 }

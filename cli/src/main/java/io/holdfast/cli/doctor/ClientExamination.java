@@ -7,8 +7,10 @@ import io.holdfast.client.ConnectionFilter;
 import io.holdfast.client.ConnectionPage;
 import io.holdfast.client.ConnectionSummary;
 import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.GroupBacklogs;
 import io.holdfast.client.HoldfastException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 
 /** Looks for clients that hang. */
@@ -24,13 +26,17 @@ final class ClientExamination {
         this.findings = findings;
     }
 
-    /** Names one member of the group that owns old records, and commits nothing. */
-    static void members(ConsumerGroupDescription group, Findings findings) {
-        group.partitions().stream()
-                .filter(one -> !one.member().isEmpty()
-                        && one.consumedPerSecond() == 0
-                        && one.lagTime() != null
-                        && one.lagTime().compareTo(STALLED) > 0)
+    /** Names the slowest member in a topic in which the nodes have found the group stalled. */
+    static void members(ConsumerGroupDescription group, List<GroupBacklogs.Backlog> backlogs, Findings findings) {
+        backlogs.stream()
+                .filter(one -> !one.isQueue()
+                        && one.group().equals(group.group().name())
+                        && one.stalledFor().compareTo(STALLED) >= 0)
+                .flatMap(backlog -> group.partitions().stream()
+                        .filter(one -> one.lag() > 0 && one.partition().topic().equals(backlog.topic()))
+                        .min(Comparator.comparingDouble(ConsumerGroupDescription.Partition::consumedPerSecond))
+                        .stream())
+                .filter(one -> !one.member().isEmpty())
                 .findFirst()
                 .ifPresent(one -> findings.warning(
                         "member " + one.member() + " of consumer group "

@@ -7,6 +7,7 @@ import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.ErrorReason;
+import io.holdfast.client.GroupBacklogs;
 import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -88,8 +89,9 @@ final class ClusterExamination {
         topics(topics, health);
         List<MirrorStatus> mirrors = client.mirrors().known();
         new MirrorExamination(findings).run(topics, mirrors);
-        queueGroups(mirrors, new ClientExamination(client.connections(), findings).run());
-        consumerGroups(mirrors);
+        boolean listsClients = new ClientExamination(client.connections(), findings).run();
+        queueGroups(mirrors, listsClients);
+        consumerGroups(mirrors, listsClients ? client.cluster().backlogs("").groups() : List.of());
         new TransactionExamination(
                         findings, client.cluster().describe().answered().now())
                 .run(client.transactions());
@@ -399,7 +401,7 @@ final class ClusterExamination {
         findings.fine(looked + " queue groups examined");
     }
 
-    private void consumerGroups(List<MirrorStatus> mirrors) {
+    private void consumerGroups(List<MirrorStatus> mirrors, List<GroupBacklogs.Backlog> backlogs) {
         Set<String> readOnly = mirrors.stream()
                 .filter(MirrorStatus::isReadOnly)
                 .map(one -> one.topic().name())
@@ -412,7 +414,7 @@ final class ClusterExamination {
                     .filter(one -> !readOnly.contains(one.partition().topic()))
                     .mapToLong(ConsumerGroupDescription.Partition::lag)
                     .sum();
-            ClientExamination.members(described, findings);
+            ClientExamination.members(described, backlogs, findings);
             if (described.members().isEmpty() && lag > 0) {
                 findings.warning(
                         "consumer group " + group.name() + " has no members and is " + lag + " records behind",

@@ -6,6 +6,7 @@ import io.holdfast.v1.GroupBacklog;
 import io.holdfast.v1.GroupKind;
 import io.holdfast.v1.ListBacklogsResponse;
 import io.holdfast.v1.NodeMetricHistory;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class MetricMessages {
                 backlog.hasOldestAge() ? CommonMessages.fromProto(backlog.getOldestAge()) : null,
                 backlog.getDeadLetters(),
                 backlog.hasFinishedPerSecond() ? backlog.getFinishedPerSecond() : null,
-                backlog.getDisplayName());
+                backlog.getDisplayName(),
+                Duration.ofSeconds(backlog.getStalledSeconds()));
     }
 }
