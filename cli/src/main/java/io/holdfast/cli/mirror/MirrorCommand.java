@@ -2,9 +2,8 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
-import io.holdfast.cli.Output;
-import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.TimeSpans;
+import io.holdfast.cli.exchange.Listing;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import java.io.IOException;
@@ -60,20 +59,10 @@ public final class MirrorCommand extends CommandGroup {
                 "",
                 "Exit code 1 if a mirror has a problem."
             })
-    int status(
-            @Mixin ConnectOptions connect,
-            @Option(
-                            names = {"-o", "--output"},
-                            defaultValue = "table",
-                            description = "table, or json: one object per line. Default: ${DEFAULT-VALUE}.")
-                    OutputForm form) {
+    int status(@Mixin ConnectOptions connect, @Mixin Listing listing) {
         try (HoldfastClient client = connect.connect()) {
             List<MirrorStatus> mirrors = client.mirrors().known();
-            if (form == OutputForm.json) {
-                mirrors.forEach(one -> Output.line(StatusText.json(one)));
-            } else {
-                StatusText.printTable(mirrors);
-            }
+            listing.print(mirrors, StatusText::json, StatusText.table(), StatusText::cells);
             return mirrors.stream().allMatch(one -> StatusText.problem(one).isEmpty()) ? 0 : 1;
         }
     }

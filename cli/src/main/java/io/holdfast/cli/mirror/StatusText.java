@@ -39,14 +39,15 @@ public final class StatusText {
                 : status.role().name().toLowerCase(Locale.ROOT);
     }
 
-    static void printTable(List<MirrorStatus> mirrors) {
-        Table table = new Table("TOPIC", "ROLE", "LAG", "BEHIND", "STOPPED", "MISSED", "PROBLEM");
-        for (MirrorStatus one : mirrors) {
-            MirrorStatus.Progress progress = one.progress();
-            if (progress == null) {
-                table.row(one.topic().name(), role(one), "-", "-", "-", "-", problem(one));
-            } else {
-                table.row(
+    static Table table() {
+        return new Table("TOPIC", "ROLE", "LAG", "BEHIND", "STOPPED", "MISSED", "PROBLEM");
+    }
+
+    static List<Object> cells(MirrorStatus one) {
+        MirrorStatus.Progress progress = one.progress();
+        return progress == null
+                ? List.of(one.topic().name(), role(one), "-", "-", "-", "-", problem(one))
+                : List.of(
                         one.topic().name(),
                         role(one),
                         progress.lagRecords(),
@@ -54,9 +55,6 @@ public final class StatusText {
                         progress.stoppedPartitions(),
                         progress.missedRecords(),
                         problem(one));
-            }
-        }
-        table.print();
     }
 
     static ObjectNode json(MirrorStatus one) {
