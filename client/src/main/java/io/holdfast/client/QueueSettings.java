@@ -38,20 +38,6 @@ public record QueueSettings(
         }
     }
 
-    /** Without a selector. */
-    public QueueSettings(
-            String topic,
-            String group,
-            String member,
-            int prefetch,
-            @Nullable Duration lease,
-            Duration pollTimeout,
-            List<Integer> partitions,
-            @Nullable QueueGroupConfig createWith,
-            boolean adaptsPrefetch) {
-        this(topic, group, member, prefetch, lease, pollTimeout, partitions, createWith, adaptsPrefetch, "");
-    }
-
     /** With a fixed prefetch. */
     public QueueSettings(
             String topic,
@@ -62,7 +48,7 @@ public record QueueSettings(
             Duration pollTimeout,
             List<Integer> partitions,
             @Nullable QueueGroupConfig createWith) {
-        this(topic, group, member, prefetch, lease, pollTimeout, partitions, createWith, false);
+        this(topic, group, member, prefetch, lease, pollTimeout, partitions, createWith, false, "");
     }
 
     /** All partitions, with a generated member name. The group is created with the cluster's defaults if it does not exist. */
