@@ -13,6 +13,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
+import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadLastValuesRequest;
 import io.holdfast.v1.ReadLastValuesResponse;
@@ -60,10 +61,14 @@ final class LastValueReads {
                             grant,
                             () -> page(group, replica, request, selection, from, Math.min(bytesMax, grant.bytes())),
                             ReadLastValuesResponse::getRecordsList);
-                    grant.keep(page.getSerializedSize(), page.getRecordsCount());
+                    keep(grant, page);
                     return CompletableFuture.completedFuture(page);
                 }),
                 node.executor());
+    }
+
+    static void keep(MemoryGrant grant, ReadLastValuesResponse page) {
+        grant.keep(page.getSerializedSize(), page.getRecordsCount());
     }
 
     private static Position first(ReadLastValuesRequest request, long end) {

@@ -22,10 +22,17 @@ import io.holdfast.node.request.TestInbound;
 import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.Reservation;
 import io.holdfast.node.response.ResponseBudget;
+import io.holdfast.node.response.ResponseSlot;
 import io.holdfast.node.server.ApiServer;
+import io.holdfast.v1.FindRecordsRequest;
+import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.ReadLastValuesRequest;
+import io.holdfast.v1.ReadLastValuesResponse;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.StreamServiceGrpc;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
@@ -88,8 +95,19 @@ class ReadsOverGrpcTest {
                 budget);
         clients = connect(config.apiPort());
         nodes = connect(config.nodePort());
-        server.add(ApiService.of(new ServiceDescriptor(LogServiceGrpc.SERVICE_NAME, LogServiceGrpc.getReadMethod()))
+        server.add(ApiService.of(new ServiceDescriptor(
+                        LogServiceGrpc.SERVICE_NAME,
+                        LogServiceGrpc.getReadMethod(),
+                        LogServiceGrpc.getReadLastValuesMethod()))
                 .unary(LogServiceGrpc.getReadMethod(), this::read)
+                .unary(
+                        LogServiceGrpc.getReadLastValuesMethod(),
+                        (context, request) ->
+                                CompletableFuture.completedFuture(ReadLastValuesResponse.getDefaultInstance()))
+                .build());
+        server.add(ApiService.of(
+                        new ServiceDescriptor(StreamServiceGrpc.SERVICE_NAME, StreamServiceGrpc.getFindRecordsMethod()))
+                .unary(StreamServiceGrpc.getFindRecordsMethod(), this::find)
                 .build());
         server.started();
     }
@@ -118,6 +136,24 @@ class ReadsOverGrpcTest {
         });
     }
 
+    /** The stream gets its only record as soon as a search waits. */
+    private CompletableFuture<FindRecordsResponse> find(RequestContext context, FindRecordsRequest request) {
+        boolean startsAfterRecord = stored.isDone() && request.getStart().getLatest();
+        if (request.hasWait()) {
+            stored.complete(null);
+        }
+        FindRecordsResponse.Builder page = FindRecordsResponse.newBuilder().setNextOffset(stored.isDone() ? 1 : 0);
+        if (stored.isDone() && !startsAfterRecord) {
+            ((MemoryGrant) context.allowance()).need(100);
+            page.addRecordsBuilder();
+        }
+        return CompletableFuture.completedFuture(page.build());
+    }
+
+    private RequestContext ofClient() {
+        return RequestContext.ofNode(1).withAllowance(new ResponseSlot(budget.recipient(() -> "ann"), 1));
+    }
+
     @AfterEach
     void stop() {
         clients.shutdownNow();
@@ -139,6 +175,27 @@ class ReadsOverGrpcTest {
 
         assertThat(read.get(1, TimeUnit.MINUTES).getBatches().size()).isEqualTo(BATCH_BYTES);
         until(() -> share.used() == 0);
+    }
+
+    @Test
+    void shouldFindTheRecordForWhichAForwardedSearchHasWaitedAtTheEnd() throws Exception {
+        FindRecordsRequest request = FindRecordsRequest.newBuilder()
+                .setStart(Start.newBuilder().setLatest(true))
+                .setWait(Durations.fromSeconds(60))
+                .build();
+
+        FindRecordsResponse page =
+                RemoteReads.find(ofClient(), nodes, request, 1 << 20).get(1, TimeUnit.MINUTES);
+
+        assertThat(page.getRecordsCount()).isOne();
+    }
+
+    @Test
+    void shouldKeepOnlyTheMemoryThatForwardedLastValuesNeed() throws Exception {
+        RemoteReads.lastValues(ofClient(), nodes, ReadLastValuesRequest.getDefaultInstance(), 1 << 20)
+                .get(1, TimeUnit.MINUTES);
+
+        assertThat(share.used()).isZero();
     }
 
     @Test
