@@ -15,12 +15,18 @@ import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.Subscription;
 import io.holdfast.client.SubscriptionSettings;
+import io.holdfast.v1.CreateTopicRequest;
+import io.holdfast.v1.FindRecordsRequest;
+import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Start;
+import io.holdfast.v1.StreamConfig;
+import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.TopicPartition;
+import io.holdfast.v1.TopicServiceGrpc;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -111,6 +117,27 @@ class HiddenDamageIT {
     }
 
     @Test
+    void shouldFindTheRecordsOfAStreamAroundDamage() throws IOException {
+        RunningCluster.await(
+                "feature level 3",
+                RunningCluster.PATIENCE,
+                () -> client.cluster().describe().featureLevel() >= 3);
+        CreateTopicRequest.Builder create = CreateTopicRequest.newBuilder().setName("stream");
+        create.getConfigBuilder().setReplicas(3).setStream(StreamConfig.getDefaultInstance());
+        TopicServiceGrpc.newBlockingStub(cluster.channel(1)).createTopic(create.build());
+        int follower = fill("stream") % 3 + 1;
+        flip("stream", follower, 0);
+
+        FindRecordsResponse found = StreamServiceGrpc.newBlockingStub(cluster.channel(follower))
+                .findRecords(FindRecordsRequest.newBuilder()
+                        .setTopic("stream")
+                        .setRecordsMax(1)
+                        .build());
+
+        assertThat(found.getRecords(0).getOffset()).isZero();
+    }
+
+    @Test
     void shouldSayToRetryWhileTheIntactReplicaIsAway() throws IOException {
         fill("away", 3);
         client.queueGroups().create("away", "work", QueueGroupConfig.builder().build());
@@ -161,6 +188,10 @@ class HiddenDamageIT {
     /** Writes records, each into a segment of its own. Returns the preferred leader. */
     private static int fill(String topic, int replicas) {
         client.topics().create(topic, 1, replicas);
+        return fill(topic);
+    }
+
+    private static int fill(String topic) {
         byte[] value = new byte[RECORD_BYTES];
         new Random(1).nextBytes(value);
         try (Producer producer = client.newProducer()) {

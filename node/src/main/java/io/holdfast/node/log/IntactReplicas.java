@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
@@ -20,8 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Repeats a read that has met damage on the other replicas, for callers that cannot choose a replica. Any thread. */
+/** Chooses the replica for a read, and repeats a read that has met damage on the other replicas. Any thread. */
 public final class IntactReplicas {
     /** A fact of DATA_DAMAGED: no replica can read the records, so it is useless to ask again. */
     public static final String EVERYWHERE = "on_all_replicas";
@@ -33,6 +35,26 @@ public final class IntactReplicas {
 
     IntactReplicas(NodeContext node) {
         this.node = node;
+    }
+
+    /**
+     * Runs a read on the local replica if there is one, even if another node leads.
+     *
+     * @param acceptsAny whether a replica will do that still waits for its copy
+     */
+    <T> CompletableFuture<T> onReplica(
+            RequestContext context,
+            GroupId group,
+            boolean acceptsAny,
+            Supplier<CompletableFuture<T>> local,
+            Function<Channel, ListenableFuture<T>> remote) {
+        PartitionReplica replica = node.state().replica(group);
+        return replica != null
+                        && replica.damage() == null
+                        && (acceptsAny || node.state().health().substituteFor(group) == 0)
+                        && !context.acceptsAnyReplica()
+                ? node.forwarder().retry(context, group, local)
+                : node.forwarder().run(context, group, local, remote);
     }
 
     /**

@@ -41,7 +41,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The operations of LogService. Each stream has its own call object. Any thread. */
@@ -156,7 +155,7 @@ public final class LogOperations {
         if (context.client().callsApi()) {
             context.client().consumers().read(request.getPartition().getTopic());
         }
-        CompletableFuture<ReadResponse> read = onReplica(
+        CompletableFuture<ReadResponse> read = intact.onReplica(
                 context,
                 group,
                 request.getConsistency().hasAny(),
@@ -190,7 +189,7 @@ public final class LogOperations {
             RequestContext context, ReadLastValuesRequest request) {
         GroupId group = node.state().group(request.getPartition());
         int bytesMax = Reads.bytesMax(node.config().limits());
-        CompletableFuture<ReadLastValuesResponse> read = onReplica(
+        CompletableFuture<ReadLastValuesResponse> read = intact.onReplica(
                 context,
                 group,
                 request.getConsistency().hasAny(),
@@ -281,7 +280,7 @@ public final class LogOperations {
                                             find.apply(AnyReplica.local(node.state(), group))),
                                     remote,
                                     found(partition, PartitionOffset.newBuilder()))
-                    : onReplica(
+                    : intact.onReplica(
                             context,
                             group,
                             false,
@@ -312,25 +311,5 @@ public final class LogOperations {
         return LookupOffsetsResponse.newBuilder()
                 .addOffsets(offset.setPartition(partition))
                 .build();
-    }
-
-    /**
-     * Runs a read on the local replica if there is one, even if another node leads.
-     *
-     * @param acceptsAny whether a replica will do that still waits for its copy
-     */
-    private <T> CompletableFuture<T> onReplica(
-            RequestContext context,
-            GroupId group,
-            boolean acceptsAny,
-            Supplier<CompletableFuture<T>> local,
-            Function<Channel, ListenableFuture<T>> remote) {
-        PartitionReplica replica = node.state().replica(group);
-        return replica != null
-                        && replica.damage() == null
-                        && (acceptsAny || node.state().health().substituteFor(group) == 0)
-                        && !context.acceptsAnyReplica()
-                ? node.forwarder().retry(context, group, local)
-                : node.forwarder().run(context, group, local, remote);
     }
 }

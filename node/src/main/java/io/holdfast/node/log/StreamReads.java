@@ -1,7 +1,9 @@
 package io.holdfast.node.log;
 
 import com.google.common.primitives.UnsignedInts;
+import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.util.Durations;
+import io.grpc.Channel;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -27,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Answers FindRecords, from the local replica if there is one. Any thread. */
@@ -43,11 +46,13 @@ public final class StreamReads {
     private final NodeContext node;
     private final Reads reads;
     private final LargeRecords large;
+    private final IntactReplicas intact;
 
     public StreamReads(NodeContext node, Reads reads) {
         this.node = node;
         this.reads = reads;
         this.large = new LargeRecords(node);
+        this.intact = new IntactReplicas(node);
     }
 
     /** @throws Refusal if the topic is no stream */
@@ -65,15 +70,10 @@ public final class StreamReads {
         if (request.getReaderId() != 0) {
             context.client().consumers().read(topic.getName());
         }
-        PartitionReplica replica = node.state().replica(group);
-        return replica != null && replica.damage() == null
-                ? node.forwarder().retry(context, group, search::here)
-                : node.forwarder()
-                        .run(
-                                context,
-                                group,
-                                search::here,
-                                leader -> RemoteReads.find(context, leader, request, search.bytesMax));
+        Function<Channel, ListenableFuture<FindRecordsResponse>> remote =
+                to -> RemoteReads.find(context, to, request, search.bytesMax);
+        CompletableFuture<FindRecordsResponse> found = intact.onReplica(context, group, false, search::here, remote);
+        return intact.orElsewhere(found, context, group, (to, consistency) -> remote.apply(to));
     }
 
     private final class Search {
