@@ -57,12 +57,16 @@ final class PartitionWriteQueue {
         return batch;
     }
 
-    /** Takes the messages that waited already when the last batch left, as far as they are of this kind. */
-    List<PendingRecord> takePassedOver(boolean scheduled) {
+    /** Takes the messages that waited already when a refused one left, as far as they are of its kind. Smaller ones stay: they may fit. */
+    List<PendingRecord> takePassedOver(PendingRecord refused) {
         List<PendingRecord> taken = new ArrayList<>();
-        while (taken.size() < passedOver && waiting.element().isScheduled() == scheduled) {
-            taken.add(waiting.remove());
+        List<PendingRecord> smaller = new ArrayList<>();
+        int refusedBytes = refused.bytesInBatch();
+        for (int i = 0; i < passedOver && waiting.element().isScheduled() == refused.isScheduled(); i++) {
+            PendingRecord next = waiting.remove();
+            (next.bytesInBatch() < refusedBytes ? smaller : taken).add(next);
         }
+        putBack(smaller, recordsMax);
         return taken;
     }
 

@@ -206,8 +206,7 @@ final class TopicWriter {
                     && !SubjectHomes.FALLBACK.equals(row.getName())) {
                 // Otherwise each of them would need a call of its own to be refused.
                 // The fallback topic and streams can be full for single subjects.
-                List<PendingRecord> passedOver =
-                        takePassedOver(line, refused.get(0).isScheduled());
+                List<PendingRecord> passedOver = takePassedOver(line, refused.get(0));
                 fail(passedOver, error);
                 refused.addAll(passedOver);
             }
@@ -240,8 +239,8 @@ final class TopicWriter {
         return line.takeAll();
     }
 
-    private synchronized List<PendingRecord> takePassedOver(PartitionWriteQueue line, boolean scheduled) {
-        return line.takePassedOver(scheduled);
+    private synchronized List<PendingRecord> takePassedOver(PartitionWriteQueue line, PendingRecord refused) {
+        return line.takePassedOver(refused);
     }
 
     private synchronized List<PendingRecord> takeFollowers(PartitionWriteQueue line, List<PendingRecord> refused) {

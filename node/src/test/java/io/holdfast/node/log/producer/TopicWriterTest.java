@@ -132,6 +132,26 @@ class TopicWriterTest {
     }
 
     @Test
+    void shouldStoreSmallMessagesBehindOneThatDoesNotFit() {
+        add("orders.a", "x".repeat(1000));
+        add("orders.b", "1");
+        add("orders.c", "y".repeat(1000));
+        add("orders.b", "2");
+
+        while (results.size() < 4) {
+            Call call = onlyCall();
+            if (call.request().getSerializedSize() > 1000) {
+                call.answer().completeExceptionally(Refusal.of(ErrorReason.ERROR_REASON_TOPIC_FULL, "full"));
+            } else {
+                log.answer(call);
+            }
+            time.run();
+        }
+
+        assertThat(log.values()).containsExactly("1", "2");
+    }
+
+    @Test
     void shouldGiveUpOnAPartitionThatDoesNotAnswerAndFenceItsLateBatch() {
         add("orders.a", "sent");
         Call call = onlyCall();
