@@ -42,7 +42,6 @@ public final class ResponseBudget {
     /** The oldest first. */
     private final Set<ResponseProgress> transfers = new LinkedHashSet<>();
 
-    private long waitersSoFar;
     private boolean isCheckDue;
 
     /** @param executor continues those who have waited; must not run them on the calling thread */
@@ -105,8 +104,7 @@ public final class ResponseBudget {
         long bytes = least(bytesMin, bytesMax);
         SizeClass own = classOf(bytes);
         long since = recipient.unservedSinceNanos.computeIfAbsent(own, first -> timer.nanoTime());
-        Waiter waiter =
-                new Waiter(recipient, own.account(recipient), bytes, since, waitersSoFar++, new CompletableFuture<>());
+        Waiter waiter = new Waiter(recipient, own.account(recipient), bytes, since, new CompletableFuture<>());
         waiter.granted().whenComplete((granted, failure) -> {
             if (failure != null) {
                 withdraw(waiter);

@@ -150,7 +150,7 @@ final class SizeClass {
             if (granted == null) {
                 return;
             }
-            line.endTurn(prefersLone());
+            line.endTurn(waiter, prefersLone());
             turn++;
             waiters.remove(account);
             waiters.put(account, line);

@@ -199,6 +199,29 @@ class ResponseBudgetTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, LARGEST})
+    void shouldLetConnectionsTakeTurnsHoweverManyReadsTheyHaveSent(int bytesReadBefore) {
+        ResponseRecipient modest = connection();
+        ResponseRecipient greedy = connection();
+        modest.hasRead(bytesReadBefore, 0);
+        greedy.hasRead(bytesReadBefore, 0);
+        Reservation all = budget.recipient(() -> "bob").count(share.bytesMax());
+        List<ResponseRecipient> served = new ArrayList<>();
+        for (int i = 0; i <= 200; i++) {
+            (i == 100 ? modest : greedy).reserve(MIB * 5, MIB * 5).thenAccept(memory -> {
+                served.add(memory.recipient());
+                memory.close();
+            });
+        }
+
+        all.resize(share.bytesMax() / 8 * 3 - MIB); // room for one at a time
+        pass(1);
+
+        assertThat(served).hasSize(201);
+        assertThat(served.indexOf(modest)).isLessThan(5);
+    }
+
     @Test
     void shouldEvictNobodyWhileNobodyWaits() {
         Reader stopped = new Reader(connection(), LARGEST, 0);

@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Runs the gets of one connection one at a time, unless the last message was small. Each get of a large message waits for memory, and
- * many of them would take the turns of other clients. On the event loop.
+ * Runs the gets of one connection one at a time, unless the last message was small. So the node reads the next large message only when
+ * the socket has taken the one before. On the event loop.
  */
 final class GetWindow {
     private static final int SMALL_BYTES = 32 << 10;
