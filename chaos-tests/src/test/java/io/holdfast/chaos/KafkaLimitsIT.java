@@ -63,6 +63,8 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -322,6 +324,31 @@ class KafkaLimitsIT extends KafkaCluster {
         }
 
         assertThat(client.queueGroups().list("awaited")).hasSize(1);
+    }
+
+    @Test
+    void shouldForgetMembersOfShareGroupsWhoseTextsTakeMuchMemory() throws Exception {
+        client.consumerGroups().create("wordy", ConsumerGroupConfig.builder().build()); // gives the name a coordinator
+        ShareGroupHeartbeatRequestData request = new ShareGroupHeartbeatRequestData()
+                .setGroupId("wordy")
+                .setRackId("r".repeat(30_000))
+                .setSubscribedTopicNames(List.of());
+
+        try (KafkaSocket socket = KafkaSocket.to(cluster, 1)) {
+            for (int member = 0; member < 1_000; member++) {
+                assertThat(errorOf(socket, request.setMemberId("m" + member))).isEqualTo(Errors.NONE);
+            }
+
+            request.setSubscribedTopicNames(null);
+            assertThat(errorOf(socket, request)).isEqualTo(Errors.NONE);
+            assertThat(errorOf(socket, request.setMemberId("m0"))).isEqualTo(Errors.NOT_COORDINATOR);
+        }
+    }
+
+    private static Errors errorOf(KafkaSocket socket, ShareGroupHeartbeatRequestData request) throws IOException {
+        socket.send((short) 1, request);
+        ByteBuffer body = socket.receiveFrame().position(Integer.BYTES + 1); // after a header without tagged fields
+        return Errors.forCode(new ShareGroupHeartbeatResponseData(new ByteBufferAccessor(body), (short) 1).errorCode());
     }
 
     private static ByteBuffer batch() {

@@ -45,6 +45,9 @@ public final class KafkaShareGroups {
     /** Names of topics that this node remembers, with those of all members. */
     private static final int TOPICS_OF_ALL_MAX = 200_000;
 
+    /** So much other text of a member counts as one name of a topic. */
+    private static final int CHARACTERS_PER_TOPIC = 100;
+
     private static final int CLIENT_CHARACTERS_MAX = 1_000;
 
     private final KafkaContext gateway;
@@ -53,7 +56,7 @@ public final class KafkaShareGroups {
     private final Cache<Name, Said> members = CacheBuilder.newBuilder()
             .expireAfterAccess(SESSION)
             .maximumWeight(TOPICS_OF_ALL_MAX)
-            .weigher((Name name, Said said) -> 1 + said.topics.size())
+            .weigher((Name name, Said said) -> 1 + said.topics.size() + characters(name, said) / CHARACTERS_PER_TOPIC)
             .build();
 
     /** Clients choose their ids, so a member is also known by its user. */
@@ -81,6 +84,13 @@ public final class KafkaShareGroups {
         this.gateway = gateway;
         this.ids = new KafkaTopicIds(gateway.catalog());
         this.permissions = permissions;
+    }
+
+    private static int characters(Name name, Said said) {
+        return name.group.length()
+                + name.member.length()
+                + said.client.id().length()
+                + (said.rack == null ? 0 : said.rack.length());
     }
 
     public CompletableFuture<ShareGroupHeartbeatResponseData> heartbeat(
