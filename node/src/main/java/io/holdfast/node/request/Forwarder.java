@@ -18,6 +18,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -63,6 +64,7 @@ public final class Forwarder {
     private final ClusterState state;
     private final NodeChannels channels;
     private final Timer timer;
+    private final Retry retry;
     private final NodeMetrics metrics;
     private final Map<Channel, BundledCalls> bundles = new ConcurrentHashMap<>();
 
@@ -71,6 +73,7 @@ public final class Forwarder {
         this.state = state;
         this.channels = channels;
         this.timer = timer;
+        this.retry = Retry.every(Duration.ofNanos(RETRY_NANOS), timer);
         this.metrics = metrics;
     }
 
@@ -253,7 +256,7 @@ public final class Forwarder {
                 });
     }
 
-    private final class Attempt<T> implements Runnable {
+    private final class Attempt<T> {
         private final RequestContext context;
         private final GroupId group;
 
@@ -262,7 +265,7 @@ public final class Forwarder {
         private final @Nullable Function<String, CompletableFuture<T>> remote;
 
         private final RetryWindow window;
-        private final CompletableFuture<T> result = new CompletableFuture<>();
+
         private int tries;
         /** The leader that the last refusal has named; 0 if it has named none. */
         private int hinted;
@@ -280,21 +283,15 @@ public final class Forwarder {
         }
 
         CompletableFuture<T> start() {
-            run();
-            return result;
-        }
-
-        @Override
-        public void run() {
-            FutureFailures.caught(this::once).whenComplete((value, failure) -> {
+            CompletableFuture<T> result = new CompletableFuture<>();
+            retry.run(this::once, this::mayRetry).whenComplete((value, failure) -> {
                 if (failure == null) {
                     result.complete(value);
-                } else if (mayRetry(failure)) {
-                    timer.schedule(this, RETRY_NANOS);
                 } else {
                     result.completeExceptionally(MissingMajority.explain(state, group, failure));
                 }
             });
+            return result;
         }
 
         private CompletableFuture<T> once() {
