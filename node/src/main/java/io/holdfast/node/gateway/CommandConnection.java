@@ -6,7 +6,6 @@ import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
 import io.holdfast.node.subject.live.SubscriberBacklog;
-import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -51,8 +50,6 @@ public final class CommandConnection {
     private static final int READS_IN_A_ROW = 2;
     /** How long a client has to read the last bytes. Closing a socket with unread input resets it, and the client could lose them. */
     private static final int LINGER_SECONDS = 5;
-    /** A login that may succeed after so long is tried again. Clients of these protocols would wait longer to reconnect. */
-    private static final Duration LOGIN_RETRY_MAX = Duration.ofMillis(200);
 
     private final ClientSocket socket;
     private final Channel channel;
@@ -214,40 +211,20 @@ public final class CommandConnection {
     }
 
     /**
-     * Checks credentials on another thread, because a password takes long. No command is read until {@code then} has run.
+     * Checks credentials on another thread, because a password takes long. No command is read until {@code then} has run on the event loop.
      *
      * @param authorization see {@link ConnectionLogin#by}; null if the client has only its certificate, or nothing
      */
     public void logIn(@Nullable String authorization, LoginResult then) {
         pauses++;
-        executor.execute(() -> tryLogin(authorization, then));
+        login.checkAsync(authorization, executor, refusal -> endPause(() -> then.accept(refusal)));
     }
 
-    /** Learns how a login has ended, on the event loop. */
+    /** Learns how a login has ended. */
     @FunctionalInterface
     public interface LoginResult {
         /** @param refusal null if the client has logged in */
         void accept(@Nullable Refusal refusal);
-    }
-
-    private void tryLogin(@Nullable String authorization, LoginResult then) {
-        try {
-            if (authorization != null) {
-                login.by(authorization);
-            }
-            login.check();
-            endPause(() -> then.accept(null));
-        } catch (Refusal e) {
-            Duration retry = e.reason() == ErrorReason.ERROR_REASON_OVERLOADED ? e.retryAfter() : null;
-            if (retry != null && retry.compareTo(LOGIN_RETRY_MAX) <= 0 && channel.isActive()) {
-                Runnable again = () -> executor.execute(() -> tryLogin(authorization, then));
-                channel.eventLoop().schedule(again, retry.toNanos(), TimeUnit.NANOSECONDS);
-            } else {
-                endPause(() -> then.accept(e));
-            }
-        } catch (RuntimeException e) {
-            channel.pipeline().fireExceptionCaught(e);
-        }
     }
 
     /** Reads no further command until the future has completed. Only while the protocol handles a command. */

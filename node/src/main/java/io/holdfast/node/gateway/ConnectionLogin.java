@@ -4,7 +4,10 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Principal;
 import io.holdfast.v1.ErrorReason;
+import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.security.sasl.SaslException;
@@ -17,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionLogin {
     /** By then, a client must have logged in. Others could keep it from connecting with connections that do nothing. */
     private static final int LOGIN_SECONDS_MAX = 30;
+
+    /** A login that may succeed after so long is tried again. Clients would wait longer to reconnect. */
+    private static final Duration RETRY_MAX = Duration.ofMillis(200);
 
     private final ClientSocket socket;
     private final Logins logins;
@@ -53,6 +59,30 @@ public final class ConnectionLogin {
     /** @param authorization as in HTTP: {@link Logins#basic}, or {@code Bearer} and an API key or a token */
     public void by(String authorization) {
         become(logins.identify(socket, authorization));
+    }
+
+    /** See {@link CommandConnection#logIn}. The result comes on the executor. */
+    void checkAsync(@Nullable String authorization, Executor executor, CommandConnection.LoginResult then) {
+        Channel channel = socket.channel();
+        executor.execute(() -> {
+            try {
+                if (authorization != null) {
+                    by(authorization);
+                }
+                check();
+                then.accept(null);
+            } catch (Refusal e) {
+                Duration retry = e.reason() == ErrorReason.ERROR_REASON_OVERLOADED ? e.retryAfter() : null;
+                if (retry != null && retry.compareTo(RETRY_MAX) <= 0 && channel.isActive()) {
+                    Runnable again = () -> checkAsync(authorization, executor, then);
+                    channel.eventLoop().schedule(again, retry.toNanos(), TimeUnit.NANOSECONDS);
+                } else {
+                    then.accept(e);
+                }
+            } catch (RuntimeException e) {
+                channel.pipeline().fireExceptionCaught(e);
+            }
+        });
     }
 
     /**
