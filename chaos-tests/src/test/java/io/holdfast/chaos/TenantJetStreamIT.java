@@ -80,6 +80,25 @@ class TenantJetStreamIT extends TenantConnections {
     }
 
     @Test
+    void shouldEndAWaitingPullWhenItsPermissionIsRevoked() throws Exception {
+        JetStreamUser shop = owner(SHOP, "r");
+        client.security().createUser("guest", PASSWORD, List.of());
+        administer("holdfast permission grant guest consume shop_r --group shop_c");
+        administer("holdfast permission grant guest describe shop_r --group shop_c");
+        JetStreamUser guest = new JetStreamUser(nats("guest"), "shop_r");
+        Subscription inbox = guest.pull("shop_c", "2");
+        NatsClients.next(inbox).ackSync(PATIENCE);
+
+        administer("holdfast permission revoke guest consume shop_r");
+
+        assertThat(nats.nextError()).contains("Permissions Violation", "CONSUMER.MSG.NEXT.shop_r.shop_c");
+        shop.connection().jetStream(JetStreamUser.PATIENT).publish("shop.r", "later".getBytes(UTF_8));
+        assertThat(shop.work("shop_c", 1)).containsExactly(2L);
+        guest.connection().flush(PATIENCE);
+        assertThat(inbox.getPendingMessageCount()).isZero();
+    }
+
+    @Test
     void shouldServeABucketToItsTenant() throws Exception {
         KeyValue bucket = new JetStreamUser(nats(SHOP), "shop_settings").createBucket(config -> config);
         bucket.put("mode", "fast");

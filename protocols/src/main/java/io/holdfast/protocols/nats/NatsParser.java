@@ -54,10 +54,10 @@ final class NatsParser {
         /** A message has been skipped, because its subject or that for the reply is invalid. */
         void publishInvalid(String subject, String reason);
 
-        /** @param sid one character for each byte */
         /** A message to JetStream itself. Its subject can have wildcards. */
         void askJetStream(String subject, @Nullable Subject replyTo, byte[] payload);
 
+        /** @param sid one character for each byte */
         void subscribe(byte[] filter, byte @Nullable [] group, String sid);
 
         /** @param messagesMax of the whole life of the subscription; 0 or less to end it at once */
