@@ -4,8 +4,11 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.HomeTopics;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +93,57 @@ class MqttPartitionsIT {
         }
     }
 
+    @Test
+    void shouldGiveEachPartitionOfABacklogItsTurn() throws IOException {
+        HomeTopics.create(cluster, client, "turns", 4, 1, "turns.>");
+        try (Device absent = connect(1, "turns")) {
+            absent.subscribe("turns/#", 1);
+            absent.leave();
+        }
+        fill("turns", 4, 24, 64 << 10);
+
+        try (Device slow = connect(1, "turns", 1)) {
+            assertThat(byName(slow.take(24)).values().stream().map(List::size))
+                    .hasSize(4)
+                    .allMatch(count -> count >= 4);
+        }
+    }
+
+    @Test
+    void shouldBeginWithAnyPartitionOnEachConnection() throws IOException {
+        List<String> topics = List.of("brief1", "brief2");
+        try (Device absent = connect(1, "brief")) {
+            for (String topic : topics) {
+                HomeTopics.create(cluster, client, topic, 2, 3, topic + ".>");
+                absent.subscribe(topic + "/#", 1);
+            }
+            absent.leave();
+        }
+        topics.forEach(topic -> fill(topic, 2, 200, 1));
+
+        List<String> got = new ArrayList<>();
+        for (int i = 0; i < 100 && byName(got).size() < 4; i++) {
+            try (Device brief = connect(1, "brief", 1)) {
+                got.addAll(brief.take(2));
+                brief.leave();
+            }
+        }
+        assertThat(byName(got).keySet()).hasSize(4);
+    }
+
+    /** Each partition gets messages with a name of its own. */
+    private static void fill(String topic, int partitions, int messages, int bytes) {
+        try (Producer producer = client.newProducer()) {
+            IntStream.range(0, partitions * messages)
+                    .map(i -> i % partitions)
+                    .mapToObj(partition -> producer.send(new ProducerRecord(
+                                    topic, partition, null, new byte[bytes], List.of(), System.currentTimeMillis())
+                            .withSubject(topic + "." + partition)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
     private static List<String> messages(String prefix, int names, int value) {
         return IntStream.range(10, 10 + names)
                 .mapToObj(i -> prefix + "/" + i + "=" + value)
@@ -101,6 +155,10 @@ class MqttPartitionsIT {
     }
 
     private static Device connect(int node, String clientId) throws IOException {
-        return new Device(cluster.mqttAddress(node), Device.named(clientId, 3_600, 100)).accepted();
+        return connect(node, clientId, 100);
+    }
+
+    private static Device connect(int node, String clientId, int receiveMax) throws IOException {
+        return new Device(cluster.mqttAddress(node), Device.named(clientId, 3_600, receiveMax)).accepted();
     }
 }

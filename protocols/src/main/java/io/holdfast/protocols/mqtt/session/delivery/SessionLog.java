@@ -15,6 +15,7 @@ import io.holdfast.record.WallClock;
 import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * ones are taken. Only on the thread of the session, except {@link #follows}.
  */
 final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
-    private static final int READS_MAX = 4;
+    /** It takes one page at a time. With more reads, the fastest partition would win each time, and the other pages would be dropped. */
+    private static final int READS_MAX = 1;
 
     private final DeliveryContext resources;
     private final SessionConnection client;
@@ -162,7 +164,10 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
         List.copyOf(cursors.keySet()).stream()
                 .filter(id -> !now.containsKey(id))
                 .forEach(this::remove);
-        now.forEach((id, topic) -> {
+        List<TopicRow> shuffled = new ArrayList<>(now.values());
+        Collections.shuffle(shuffled); // see TopicCursor.begin
+        shuffled.forEach(topic -> {
+            long id = topic.getTopicId();
             TopicCursor cursor = cursors.get(id);
             if (cursor == null) {
                 add(topic, id >= firstNewTopic ? List.of() : unused.remove(id));

@@ -7,6 +7,8 @@ import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.subject.service.HomeOrder;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ReadRequest;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +72,19 @@ final class TopicCursor implements LogFollower.Source {
         return !next.isEmpty();
     }
 
-    /** @param offsets by partition. Further partitions were added later, and begin at their first record */
+    /**
+     * The partitions get their first turns in a random order, so that a client with short connections reaches all of them.
+     *
+     * @param offsets by partition. Further partitions were added later, and begin at their first record
+     */
     void begin(List<Long> offsets, LogFollower follower) {
+        List<Integer> added = new ArrayList<>();
         for (int partition = next.size(); partition < topic.getAssignmentsCount(); partition++) {
             next.put(partition, partition < offsets.size() ? offsets.get(partition) : 0);
-            follower.add(this, partition);
+            added.add(partition);
         }
+        Collections.shuffle(added);
+        added.forEach(partition -> follower.add(this, partition));
     }
 
     void update(TopicRow now, LogFollower follower) {
