@@ -32,6 +32,10 @@ public final class RecentMetadata {
     private volatile long provenUntilNanos;
     private volatile long renewAtNanos;
     private volatile long failingUntilNanos;
+    private volatile boolean isTooSlow;
+
+    /** The latest renewal. It never fails. */
+    private volatile CompletableFuture<Void> renewed = DONE;
 
     /** @param lease makes the metadata current, and completes with whether the node has got a lease */
     RecentMetadata(Supplier<CompletableFuture<Boolean>> lease, LongSupplier nanos) {
@@ -47,6 +51,14 @@ public final class RecentMetadata {
         if (isBefore(provenUntilNanos)) {
             return DONE;
         }
+        long askedNanos = nanos.getAsLong();
+        CompletableFuture<Void> running = renewed;
+        CompletableFuture<Void> next = nextRenewal();
+        // The running renewal has begun before the call, so only its lease is a proof.
+        return running.thenCompose(ok -> askedNanos - provenUntilNanos < 0 ? DONE : next);
+    }
+
+    private CompletableFuture<Void> nextRenewal() {
         CompletableFuture<Void> proof = renewals.ask();
         for (int i = 1; i < ATTEMPTS_TO_PROVE; i++) {
             proof = proof.exceptionallyCompose(failure -> renewals.ask());
@@ -57,6 +69,11 @@ public final class RecentMetadata {
     /** Like {@link #prove}, for work that goes on without a majority. It never fails. */
     public CompletableFuture<Void> ensure() {
         return isBefore(provenUntilNanos) || isFailing() ? DONE : renewals.ask().exceptionally(failure -> null);
+    }
+
+    /** Whether the last successful renewal was too slow for a lease. Each proof then waits for a renewal. */
+    public boolean isTooSlow() {
+        return isTooSlow;
     }
 
     /** Whether the last attempt has failed, a short time ago. */
@@ -82,7 +99,7 @@ public final class RecentMetadata {
             return DONE;
         }
         renewAtNanos = began + RENEW_AFTER.toNanos();
-        return lease.get().handle((isValid, failure) -> {
+        CompletableFuture<Void> renewal = lease.get().handle((isValid, failure) -> {
             if (failure != null) {
                 failingUntilNanos = nanos.getAsLong() + AFTER_FAILURE.toNanos();
                 throw Refusal.later(
@@ -94,7 +111,10 @@ public final class RecentMetadata {
             if (isValid) {
                 provenUntilNanos = began + MetadataLeases.DURATION.toNanos();
             }
+            isTooSlow = nanos.getAsLong() - provenUntilNanos >= 0;
             return null;
         });
+        renewed = renewal.exceptionally(failure -> null);
+        return renewal;
     }
 }

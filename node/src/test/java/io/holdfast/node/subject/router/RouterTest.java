@@ -261,6 +261,21 @@ class RouterTest {
         assertThat(synced).isCompleted();
     }
 
+    @Test
+    void shouldWaitOnlyForTheRenewalWhoseLeaseCoversTheArrivalOfAMessage() {
+        scene.isCutOff = true;
+        awaited(record("news", "1"));
+        scene.time.pass(MetadataLeases.DURATION.minusNanos(1));
+        awaited(record("news", "2"));
+        scene.time.pass(Duration.ofNanos(1));
+        awaited(record("news", "3"));
+
+        scene.refreshes.get(0).complete(null);
+        assertThat(inbox.values()).containsExactly("1", "2");
+        scene.refreshes.get(1).complete(null);
+        assertThat(inbox.values()).containsExactly("1", "2", "3");
+    }
+
     private void failRefreshes() {
         for (int i = 0; i < scene.refreshes.size(); i++) {
             scene.refreshes.get(i).completeExceptionally(FakeHomeLog.NO_ANSWER);

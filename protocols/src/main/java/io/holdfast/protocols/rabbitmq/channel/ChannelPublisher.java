@@ -9,6 +9,7 @@ import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.v1.ErrorReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  * calls.
  */
 final class ChannelPublisher {
+    /** While the node is too slow for a lease, so much can wait without a pause. Otherwise each renewal would pass one message. */
+    private static final long UNPROVEN_BYTES_MAX = 256 << 10;
+
     private final BrokerContext parts;
     private final FutureSequencer sequencer;
     private final CopySender copySender;
     private final PublishValidator validator;
+    private final AtomicLong unprovenBytes = new AtomicLong();
 
     /** @param isCounted whether the rate limits of the user have counted the messages already */
     ChannelPublisher(BrokerContext parts, Supplier<RequestContext> contexts, String namespace, boolean isCounted) {
@@ -34,13 +39,21 @@ final class ChannelPublisher {
     CompletableFuture<PublishOutcome> publish(BrokerMessage message) {
         CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
         CompletableFuture<Void> proof = parts.router().recentMetadata().prove();
-        sequencer.add(() -> copySender.send(() -> validator.admit(message, proof), outcome));
+        FutureSequencer.Step step = () -> copySender.send(() -> validator.admit(message, proof), outcome);
+        boolean sharesProof = unprovenBytes.get() > 0
+                || (!proof.isDone() && parts.router().recentMetadata().isTooSlow());
+        sequencer.add(sharesProof ? counted(step, MessageSizes.bytes(message)) : step);
         return outcome.exceptionally(failure -> {
             if (Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_UNAVAILABLE) {
                 return PublishOutcome.FAILED;
             }
             throw Errors.refusal(failure);
         });
+    }
+
+    private FutureSequencer.Step counted(FutureSequencer.Step step, long bytes) {
+        unprovenBytes.addAndGet(bytes);
+        return () -> step.run().whenComplete((ok, failure) -> unprovenBytes.addAndGet(-bytes));
     }
 
     /** See {@link ChannelCommit#run}. */
@@ -70,7 +83,8 @@ final class ChannelPublisher {
     /** See {@link BrokerChannel#pause}. */
     @Nullable
     CompletableFuture<Void> pause() {
-        return copySender.pause(sequencer);
+        long bytes = unprovenBytes.get();
+        return bytes > 0 && bytes < UNPROVEN_BYTES_MAX ? copySender.pause() : copySender.pause(sequencer);
     }
 
     /** Completes when the messages so far have their results. It never fails. */

@@ -86,7 +86,7 @@ final class CopySender {
 
     /** See {@link BrokerChannel#pause}. */
     @Nullable
-    private CompletableFuture<Void> pause() {
+    CompletableFuture<Void> pause() {
         CompletableFuture<Void> forTopics = topics.pause();
         CompletableFuture<Void> behind = forAnswers;
         if (behind == null || behind.isDone()) {
