@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.HostAndPort;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.NodeView;
@@ -19,6 +20,7 @@ import io.holdfast.v1.QueuePartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -100,10 +102,22 @@ record NsqReports(GatewayContext gateway) {
                 .topics(context)
                 .filter(one -> isWanted(one.name(), onlyTopic))
                 .toList()) {
-            done = done.thenComposeAsync(ok -> topic(context, topic.name(), onlyChannel), gateway.executor())
-                    .thenAccept(all::add);
+            done = done.thenComposeAsync(
+                            ok -> unlessDeleted(topic(context, topic.name(), onlyChannel)), gateway.executor())
+                    .thenAccept(found -> found.ifPresent(all::add));
         }
         return done.thenApply(ok -> json);
+    }
+
+    private static CompletableFuture<Optional<ObjectNode>> unlessDeleted(CompletableFuture<ObjectNode> report) {
+        return report.thenApply(Optional::of).exceptionally(failure -> {
+            Refusal refusal = Errors.refusal(failure);
+            return switch (refusal.reason()) {
+                case ERROR_REASON_TOPIC_NOT_FOUND, ERROR_REASON_TOPIC_DELETED, ERROR_REASON_GROUP_NOT_FOUND ->
+                    Optional.empty();
+                default -> throw refusal;
+            };
+        });
     }
 
     private static boolean isWanted(String stored, String only) {
@@ -114,9 +128,9 @@ record NsqReports(GatewayContext gateway) {
 
     private CompletableFuture<ObjectNode> topic(RequestContext context, String topic, String onlyChannel) {
         List<QueueGroup> groups = gateway.catalog().groups(context, topic);
-        CompletableFuture<List<ObjectNode>> channels = GrpcFutures.all(groups.stream()
+        CompletableFuture<List<Optional<ObjectNode>>> channels = GrpcFutures.all(groups.stream()
                 .filter(group -> isWanted(group.getName(), onlyChannel))
-                .map(group -> channel(context, group))
+                .map(group -> unlessDeleted(channel(context, group)))
                 .toList());
         return GrpcFutures.all(List.of(offsetSum(context, topic, false), offsetSum(context, topic, true)))
                 .thenCombine(channels, (offsets, described) -> {
@@ -133,7 +147,7 @@ record NsqReports(GatewayContext gateway) {
                                             && groups.stream()
                                                     .allMatch(group ->
                                                             group.getConfig().getPaused()));
-                    json.putArray("channels").addAll(described);
+                    described.stream().flatMap(Optional::stream).forEach(json.putArray("channels")::add);
                     return json;
                 });
     }
