@@ -252,6 +252,8 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
         }
         close(RemoveInfo.LAST_DELIVERED_UNKNOWN);
         whenEnded.run();
+        // First, because a program may close its connection as soon as its browser ends.
+        output.report(cause);
         if (isBrowser) { // its client would wait for ever
             output.send(dispatch());
         }
@@ -259,7 +261,6 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
         control.setConsumerId(id);
         control.setClose(true);
         output.send(control);
-        output.report(cause);
     }
 
     /** @param lastSeen the sequence of the last message that the program has got. Older clients send 0 if they do not know it */
