@@ -105,6 +105,17 @@ class TenantJmsIT extends TenantConnections {
         }
         assertThat(texts(durable, 1)).containsExactly("x");
         durable.close();
+        send(session, topic, "kept");
+        assertRefused(() -> session.createDurableSubscriber(session.createTopic("bank.news"), "s"));
+        assertThatThrownBy(() -> session.createDurableSubscriber(session.createTopic("orders." + "x".repeat(255)), "s"))
+                .hasMessageContaining("shorten");
+        administer("holdfast permission revoke " + user + " create --queue jms-*");
+        assertRefused(() -> session.createDurableSubscriber(session.createTopic("orders.sent"), "s"));
+        administer("holdfast permission grant " + user + " create --queue jms-*");
+        try (MessageConsumer unchanged = session.createDurableSubscriber(topic, "s")) {
+            send(session, topic, "later");
+            assertThat(texts(unchanged, 1)).containsExactly("kept");
+        }
         session.unsubscribe("s");
         replies.delete();
         assertClosed(session, session.createQueue("bank.jobs"));

@@ -39,6 +39,9 @@ public interface BrokerDeclarations {
 
     CompletableFuture<Void> bind(Binding binding);
 
+    /** Fails if the binding is not valid or not permitted. Its destination need not exist. */
+    CompletableFuture<Void> checkMayBind(Binding binding);
+
     CompletableFuture<Void> unbind(Binding binding);
 
     /** A queue that exists. */

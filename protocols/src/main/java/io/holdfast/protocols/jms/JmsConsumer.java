@@ -20,6 +20,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer or browser of JMS. It passes messages to its protocol as far as the client has credit. On the event loop, except as a receiver. */
@@ -88,7 +89,17 @@ public final class JmsConsumer implements MessageReceiver {
                 : terms.options.selector();
         return session.declarations()
                 .queueOf(terms.destination, selector, terms.subscription)
-                .thenComposeAsync(this::consume, connection.loop());
+                .thenComposeAsync(this::consumeOrAbandon, connection.loop());
+    }
+
+    private CompletableFuture<QueueConsumer> consumeOrAbandon(String queue) {
+        CompletableFuture<QueueConsumer> started = FutureFailures.caught(() -> consume(queue));
+        if (!terms.destination.isTopic() || (terms.subscription != null && terms.subscription.isDurable())) {
+            return started;
+        }
+        Supplier<CompletableFuture<QueueConsumer>> abandon =
+                () -> session.declarations().abandon(queue).thenCompose(ok -> started);
+        return isClosed ? abandon.get() : started.exceptionallyCompose(refused -> abandon.get());
     }
 
     /** Starts on its durable subscription as that is. */

@@ -145,15 +145,25 @@ public final class JmsDeclarations {
         return allowed.thenCompose(ok ->
                         broker.declareQueue(exclusive("").setAutoDelete(true).build()))
                 .thenCompose(queue -> broker.bind(selector.addTo(destination.binding(queue.name())))
-                        .exceptionallyCompose(failure -> broker.deleteQueue(queue.name(), false, false)
-                                .thenCompose(deleted -> CompletableFuture.failedFuture(failure)))
+                        .exceptionallyCompose(failure ->
+                                abandon(queue.name()).thenCompose(deleted -> CompletableFuture.failedFuture(failure)))
                         .thenApply(ok -> queue.name()));
     }
 
-    /** As JMS demands, another topic or selector replaces the subscription, and its messages. */
+    /** Deletes a queue of {@link #queueOf} whose subscriber has not started, as only the end of a consumer would. It never fails. */
+    CompletableFuture<?> abandon(String queue) {
+        return broker.deleteQueue(queue, true, false).exceptionally(refused -> 0L);
+    }
+
+    /**
+     * As JMS demands, another topic or selector replaces the subscription, and its messages. Before that, the first two steps show that the
+     * user may make the new one.
+     */
     private CompletableFuture<Void> subscribe(JmsSubscription subscription, Binding wanted) {
         String queue = subscription.queue();
-        return catalog.refreshed()
+        return broker.checkMayBind(wanted)
+                .thenCompose(ok -> declareQueueOf(subscription))
+                .thenCompose(ok -> catalog.refreshed())
                 .thenCompose(ok -> {
                     List<Binding> known = view.bindingsTo(queue);
                     boolean isSame = known.isEmpty()
@@ -162,12 +172,20 @@ public final class JmsDeclarations {
                                             .clearNamespace()
                                             .build()
                                             .equals(wanted));
-                    return isSame ? DONE : CompletableFuture.allOf(broker.deleteQueue(queue, true, false));
+                    return isSame
+                            ? DONE
+                            : broker.deleteQueue(queue, true, false)
+                                    .thenCompose(deleted -> declareQueueOf(subscription));
                 })
-                .thenCompose(ok -> subscription.isDurable()
-                        ? declareDurable(queue)
-                        : declare(QueueDeclaration.newBuilder().setName(queue).setAutoDelete(true)))
                 .thenCompose(ok -> broker.bind(wanted));
+    }
+
+    private CompletableFuture<Void> declareQueueOf(JmsSubscription subscription) {
+        return subscription.isDurable()
+                ? declareDurable(subscription.queue())
+                : declare(QueueDeclaration.newBuilder()
+                        .setName(subscription.queue())
+                        .setAutoDelete(true));
     }
 
     /** The topic of a durable subscription. Fails with QUEUE_NOT_FOUND. */

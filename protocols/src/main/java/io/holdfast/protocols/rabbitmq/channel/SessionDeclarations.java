@@ -83,6 +83,11 @@ final class SessionDeclarations implements BrokerDeclarations {
     }
 
     @Override
+    public CompletableFuture<Void> checkMayBind(Binding binding) {
+        return session.checkMayBind(binding);
+    }
+
+    @Override
     public CompletableFuture<Void> unbind(Binding binding) {
         return done(session.unbind(binding));
     }

@@ -110,6 +110,12 @@ final class ExchangeChanges {
         });
     }
 
+    CompletableFuture<Void> checkMayBind(RequestContext context, Binding binding) {
+        checked(context, "Bind", binding);
+        return topology.findExchange(binding.getNamespace(), binding.getSource())
+                .thenAccept(source -> DeclarationRules.checkFits(binding, source));
+    }
+
     CompletableFuture<Boolean> bind(RequestContext context, Binding binding, long connection) {
         List<Need> needs = checked(context, "Bind", binding);
         return changes.run(context, image -> {

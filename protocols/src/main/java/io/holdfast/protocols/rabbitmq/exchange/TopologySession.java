@@ -89,6 +89,10 @@ public final class TopologySession {
         return call(context -> exchanges.bind(context, here(binding), connection));
     }
 
+    public CompletableFuture<Void> checkMayBind(Binding binding) {
+        return call(context -> exchanges.checkMayBind(context, here(binding)));
+    }
+
     public CompletableFuture<?> unbind(Binding binding) {
         return call(context -> exchanges.unbind(context, here(binding), connection));
     }

@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.message.BrokerDeclarations;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.BrowsedPage;
 import io.holdfast.node.message.ContentMemory;
@@ -22,6 +23,7 @@ import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.protocols.jms.JmsContext;
 import io.holdfast.protocols.rabbitmq.channel.ScriptedBroker;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.QueueCounts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
@@ -33,9 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Command;
+import org.apache.activemq.command.ConnectionError;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.ConnectionInfo;
+import org.apache.activemq.command.ConsumerControl;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageDispatch;
@@ -182,5 +187,36 @@ class OpenWireSessionTest {
         assertThat(read()).as("a message can have come before the last pull").isEmpty();
         drains.get(1).complete(null);
         assertThat(read()).singleElement().isInstanceOf(MessageDispatch.class);
+    }
+
+    @Test
+    void shouldDeleteTheQueueOfARefusedSubscriber() throws IOException {
+        consumer.setDestination(new ActiveMQTopic("news"));
+        say(consumer);
+        complete(new BrokerDeclarations.Declared("own", QueueCounts.getDefaultInstance()));
+        complete(null);
+
+        refuse("no consumer");
+
+        assertThat(broker.calls).endsWith("consume own", "deleteQueue own");
+        assertThat(refuse("no deletion"))
+                .map(error -> ((ConnectionError) error).getException().getMessage())
+                .containsExactly("no consumer");
+    }
+
+    @Test
+    void shouldReportARefusalBeforeItEndsTheBrowser() throws IOException {
+        consumer.setBrowser(true);
+        consumer.setPrefetchSize(10);
+        say(consumer);
+        complete(new BrowsedPage(List.of(BrokerMessage.EMPTY), "second"));
+
+        assertThat(refuse("revoked"))
+                .hasExactlyElementsOfTypes(ConnectionError.class, MessageDispatch.class, ConsumerControl.class);
+    }
+
+    private List<Object> refuse(String why) throws IOException {
+        broker.lastRequest().completeExceptionally(Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, why));
+        return read();
     }
 }
