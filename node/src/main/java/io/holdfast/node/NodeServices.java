@@ -6,6 +6,7 @@ import io.holdfast.node.admin.AdminServices;
 import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
 import io.holdfast.node.backup.MirrorServices;
+import io.holdfast.node.backup.RelayWait;
 import io.holdfast.node.compaction.Compactor;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
@@ -81,7 +82,15 @@ final class NodeServices {
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
-        steps.started("admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk));
+        steps.started(
+                "admin",
+                new AdminServices(
+                        node,
+                        log.appends(),
+                        groups.metadata,
+                        base.channels,
+                        base.disk,
+                        new RelayWait(node)::beforeDeleting));
         RecoveryServices.add(
                 node,
                 base.identity.self(),

@@ -23,6 +23,8 @@ import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
+import io.holdfast.v1.DeleteTopicRequest;
+import io.holdfast.v1.TopicServiceGrpc;
 import io.nats.client.Connection;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.io.IOException;
@@ -251,6 +253,47 @@ class DurableDestinationsIT {
 
             assertThat(drain("payouts")).containsExactly("refund.a=0", "refund.a=2");
         }
+    }
+
+    @Test
+    void shouldRelayAcknowledgedRecordsBeforeTheirTopicIsDeleted() throws Exception {
+        client.topics()
+                .create(
+                        "parcels",
+                        TopicConfig.builder().subjects(List.of("parcel.>")).build());
+        bind("depot", "parcel.#", Map.of());
+        TransactionSettings soonAborted = new TransactionSettings("in-the-way", Duration.ofSeconds(4));
+        try (Producer undecided = client.newTransactionalProducer(soonAborted, ProducerSettings.DEFAULT);
+                Producer producer = client.newProducer()) {
+            producer.send(record("parcels", "parcel.a", 0)).join();
+            undecided.beginTransaction().send(record("parcels", "parcel.a", 1)).join();
+            producer.send(record("parcels", "parcel.a", 2)).join();
+
+            client.topics().delete("parcels");
+
+            assertThat(drain("depot")).containsExactly("parcel.a=0", "parcel.a=2");
+        }
+    }
+
+    @Test
+    void shouldDeleteRecordsForAFullQueueOnlyAfterTheSubjectsOfTheirTopic() throws Exception {
+        client.topics()
+                .create(
+                        "cards",
+                        TopicConfig.builder().subjects(List.of("card.>")).build());
+        bind("letterbox", "card.#", ROOM_FOR_ONE);
+        try (Producer producer = client.newProducer()) {
+            producer.send(record("cards", "card.a", 0)).join();
+            producer.send(record("cards", "card.a", 1)).join();
+        }
+
+        assertThatThrownBy(() -> TopicServiceGrpc.newBlockingStub(cluster.channel(2))
+                        .deleteTopic(
+                                DeleteTopicRequest.newBuilder().setName("cards").build()))
+                .hasMessageContaining("bound queues");
+
+        client.topics().update("cards", config -> config.subjects(List.of()));
+        client.topics().delete("cards");
     }
 
     @Test

@@ -54,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 
 /** The operations of TopicService. The metadata group changes topics; this node answers questions from its copy. */
 public final class TopicOperations {
@@ -70,8 +71,14 @@ public final class TopicOperations {
     private final Limits limits;
     private final StateMemory memory;
     private final TopicUpdates updates;
+    /** Completes when the topic with a name may be deleted. */
+    private final BiFunction<RequestContext, String, CompletableFuture<Void>> beforeDeleting;
 
-    TopicOperations(NodeContext node, AppendValidator appends) {
+    TopicOperations(
+            NodeContext node,
+            AppendValidator appends,
+            BiFunction<RequestContext, String, CompletableFuture<Void>> beforeDeleting) {
+        this.beforeDeleting = beforeDeleting;
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
@@ -256,9 +263,18 @@ public final class TopicOperations {
     }
 
     private CompletableFuture<DeleteTopicResponse> deleteTopic(RequestContext context, DeleteTopicRequest request) {
+        checkIdentity(request);
+        return beforeDeleting.apply(context, request.getName()).thenCompose(ok -> delete(context, request));
+    }
+
+    private void checkIdentity(DeleteTopicRequest request) {
         if (request.getTopicId() != 0) {
             state.topic(request.getName(), request.getTopicId());
         }
+    }
+
+    private CompletableFuture<DeleteTopicResponse> delete(RequestContext context, DeleteTopicRequest request) {
+        checkIdentity(request); // another topic may have got the name during the wait
         Duration left = context.left();
         MetadataCommand command = MetadataCommand.newBuilder()
                 .setDeleteTopic(DeleteTopicCommand.newBuilder()

@@ -1,0 +1,95 @@
+package io.holdfast.node.backup;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.internal.v1.CutEndRequest;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.request.ExchangeAccess;
+import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.PartitionCut;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Keeps a topic from being deleted before its records have reached the queues that are bound to their subjects. Any thread. */
+public final class RelayWait {
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final NodeContext node;
+    private final PartitionCuts cuts;
+
+    public RelayWait(NodeContext node) {
+        this.node = node;
+        cuts = new PartitionCuts(node);
+    }
+
+    /** Completes when the relay has passed all records that are acknowledged now. Fails after half of the time that the request has. */
+    public CompletableFuture<Void> beforeDeleting(RequestContext context, String name) {
+        TopicRow known = node.state().image().topic(name);
+        if (known != null && !isRelayed(known)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return node.metadata()
+                .current(context.left())
+                .thenComposeAsync(
+                        image -> {
+                            node.state().publish(image);
+                            TopicRow topic = image.topic(name);
+                            return topic != null && isRelayed(topic) && hasBindings(image)
+                                    ? await(topic, context.left().dividedBy(2))
+                                    : CompletableFuture.completedFuture(null);
+                        },
+                        node.executor());
+    }
+
+    private static boolean isRelayed(TopicRow topic) {
+        return SubjectHomes.storesSubjects(topic) && !Mirrors.isReadOnly(topic);
+    }
+
+    private static boolean hasBindings(MetadataImage image) {
+        Namespace root = image.namespaces().get(DeclaredNames.ROOT);
+        return image.supports(FeatureLevel.THIRD)
+                && root != null
+                && !root.bindingsFrom(ExchangeAccess.SUBJECTS).isEmpty();
+    }
+
+    private CompletableFuture<Void> await(TopicRow topic, Duration patience) {
+        RequestContext own = node.ownRequest().withDeadline(patience);
+        return EachPartition.run(Stream.of(topic), node.executor(), partition -> passed(own, partition, Long.MAX_VALUE))
+                .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionally(failure -> {
+                    throw Refusal.later(
+                            ErrorReason.ERROR_REASON_UNAVAILABLE,
+                            "try again when its partitions have leaders and the queues have room, or remove its subjects to give the records up: topic '"
+                                    + topic.getName() + "' may have records for bound queues",
+                            Duration.ofSeconds(1));
+                });
+    }
+
+    /** Asks until the deadline. The first answer fixes the end, so later records do not prolong the wait. */
+    private CompletableFuture<Void> passed(RequestContext context, GroupId partition, long until) {
+        CutEndRequest request = CutEndRequest.newBuilder()
+                .setTopicId(partition.topicId())
+                .setPartition(partition.partition())
+                .build();
+        return cuts.end(context, request).thenCompose(answer -> {
+            PartitionCut cut = answer.getPartition();
+            long end = Math.min(until, cut.getEndOffset());
+            if (cut.getUnrelayedCount() == 0 || cut.getUnrelayed(0) >= end) {
+                return CompletableFuture.completedFuture(null);
+            }
+            CompletableFuture<Void> later = new CompletableFuture<>();
+            node.timer().schedule(() -> later.complete(null), POLL.toNanos(), TimeUnit.NANOSECONDS);
+            return later.thenComposeAsync(ok -> passed(context, partition, end), node.executor());
+        });
+    }
+}
