@@ -48,6 +48,11 @@ public final class ReplicaMessageIds implements ReplicaComponent {
         }
     }
 
+    /** Whether the partition has stored a record with one of the ids within the window. */
+    public boolean knowsAny(List<MessageId> ids, long windowMs) {
+        return replica.ask(DedupTable.TYPE, table -> table.knowsAny(ids, replica.nowMs(), windowMs));
+    }
+
     private void leave(List<MessageId> ids) {
         synchronized (inFlight) {
             for (MessageId id : ids) {

@@ -2,6 +2,7 @@ package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.BatchReplies;
@@ -82,12 +83,11 @@ public final class ReplicaWrites {
         boolean isLeader = replica.group().isLeader();
         int bytes = parts.get(0).terms().isPaid() ? 0 : BatchAppend.bytes(parts);
         try {
-            limits.checkRoom();
             if (!isLeader && replica.isSettled()) {
                 throw replica.notLeader();
             }
+            checkRoom(parts);
             if (bytes > 0) {
-                replica.stream().checkRoom(parts.get(0).bytes());
                 limits.pay(bytes);
             }
         } catch (Refusal e) {
@@ -108,6 +108,32 @@ public final class ReplicaWrites {
             }
         });
         return result;
+    }
+
+    private void checkRoom(List<BatchAppend> parts) {
+        try {
+            limits.checkRoom();
+            if (!parts.get(0).terms().isPaid()) {
+                replica.stream().checkRoom(parts.get(0).bytes());
+            }
+        } catch (Refusal full) {
+            if (!isStored(parts)) {
+                throw full;
+            }
+        }
+    }
+
+    /** Whether the partition has all records of a batch already. Such a batch needs no room: its producer only learns the result. */
+    public boolean isStored(List<BatchAppend> parts) {
+        int records = parts.stream().mapToInt(BatchAppend::recordCount).sum();
+        BatchAppend.Sequence sequence = parts.get(0).sequence();
+        if (sequence != null
+                && replica.component(ReplicaProducers.class)
+                        .hasStored(sequence.producerId(), sequence.epoch(), sequence.first(), records)) {
+            return true;
+        }
+        BatchAppend.Ids ids = parts.get(0).terms().ids();
+        return ids != null && records == 1 && replica.messageIds().knowsAny(ids.ids(), ids.windowMs());
     }
 
     /** Never throws: the caller of an append that waits must keep its bytes until it has the result. */

@@ -43,6 +43,11 @@ public final class ReplicaProducers implements ReplicaComponent {
                 : replica.ask(ProducerTable.TYPE, table -> table.nextSequence(producerId, epoch));
     }
 
+    /** Whether so many records from a sequence on are all stored, as far as {@link #nextSequence} knows. */
+    public boolean hasStored(long producerId, int epoch, long firstSequence, int records) {
+        return nextSequence(producerId, epoch) - firstSequence >= records;
+    }
+
     /** Removes producers that were idle for too long, and the longest idle ones above the cap. Does nothing unless this replica leads. */
     public void evict(long idleMs, long namedIdleMs, int cap) {
         if (!replica.isOpen() || !replica.group().isReadyLeader()) {

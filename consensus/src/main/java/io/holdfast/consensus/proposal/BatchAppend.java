@@ -171,6 +171,10 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return dueMs;
         }
 
+        public @Nullable Ids ids() {
+            return ids;
+        }
+
         public @Nullable Long keysVersion() {
             return keysVersion;
         }
@@ -233,7 +237,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
                 .toList();
     }
 
-    int recordCount() {
+    public int recordCount() {
         return new RecordBatch(bytes).recordCount();
     }
 

@@ -6,6 +6,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.BatchAppend.Redriven;
@@ -111,14 +112,16 @@ public final class AppendValidator {
         CompletableFuture<AppendResult> result;
         try {
             PartitionReplica replica = leader(group);
-            if (terms.dueMs() != null && replica.schedule().bytes() >= limits.scheduledBytesMax()) {
+            List<BatchAppend> appends = appends(parts, sequence, terms);
+            if (terms.dueMs() != null
+                    && replica.schedule().bytes() >= limits.scheduledBytesMax()
+                    && !replica.writes().isStored(appends)) {
                 throw Refusal.later(
                         ErrorReason.ERROR_REASON_TOPIC_FULL,
                         "wait until some scheduled records are due, or cancel some: the partition has reached its"
                                 + " limit for them",
                         Duration.ofSeconds(1));
             }
-            List<BatchAppend> appends = appends(parts, sequence, terms);
             result = terms.dueMs() != null
                     ? replica.writes().append(appends)
                     : BacklogLimits.append(state.image(), replica, parts, appends);
@@ -252,17 +255,36 @@ public final class AppendValidator {
     }
 
     /** Validates a batch from a client for a partition that this node leads. Returns the batch itself, or its parts. */
-    List<RecordBatch> accept(GroupId group, Principal sender, RecordBatch batch) {
+    List<RecordBatch> accept(GroupId group, Principal sender, RecordBatch batch, @Nullable Sequence sequence) {
         try {
             PartitionReplica replica = leader(group); // checked first, because it costs less
             MetadataImage image = state.image();
             List<RecordBatch> parts = check.accept(image, group, sender, batch);
             SubjectRules.check(image, group, parts);
-            parts.forEach(replica.writes().limits()::checkSubjects);
+            checkSessionRoom(replica, parts, sequence);
             return parts;
         } catch (Refusal e) {
             metrics.refused(e.reason());
             throw e;
+        }
+    }
+
+    private static void checkSessionRoom(
+            PartitionReplica replica, List<RecordBatch> parts, @Nullable Sequence sequence) {
+        try {
+            parts.forEach(replica.writes().limits()::checkSubjects);
+        } catch (Refusal full) {
+            boolean isStored = sequence != null
+                    && sequence.getProducerId() != 0
+                    && replica.component(ReplicaProducers.class)
+                            .hasStored(
+                                    sequence.getProducerId(),
+                                    sequence.getEpoch(),
+                                    sequence.getFirstSequence(),
+                                    sum(parts, RecordBatch::recordCount));
+            if (!isStored) {
+                throw full;
+            }
         }
     }
 

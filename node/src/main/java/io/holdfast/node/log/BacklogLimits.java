@@ -2,7 +2,6 @@ package io.holdfast.node.log;
 
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
-import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.queue.BacklogAdmission;
@@ -13,7 +12,6 @@ import io.holdfast.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Takes a batch through the {@link BacklogAdmission} of its partition, if a queue group of the topic refuses records beyond a limit. */
 final class BacklogLimits {
@@ -40,19 +38,11 @@ final class BacklogLimits {
                 records,
                 limitsBytes ? valueBytes(parts) : 0,
                 BatchAppend.bytes(appends),
-                () -> isStored(replica, appends.get(0).sequence(), records));
+                () -> replica.writes().isStored(appends));
         return replica.queues()
                 .coordinator()
                 .admission()
                 .admit(groups, batch, () -> replica.writes().append(appends));
-    }
-
-    private static boolean isStored(PartitionReplica replica, BatchAppend.@Nullable Sequence sequence, int records) {
-        if (sequence == null) {
-            return false;
-        }
-        long next = replica.component(ReplicaProducers.class).nextSequence(sequence.producerId(), sequence.epoch());
-        return next - sequence.first() >= records;
     }
 
     private static long valueBytes(List<RecordBatch> parts) {

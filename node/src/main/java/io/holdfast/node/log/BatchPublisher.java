@@ -104,7 +104,7 @@ final class BatchPublisher {
         }
         RecordBatch sent =
                 terms.transaction() == null ? new RecordBatch(bytes) : new RecordBatch(bytes).withoutTransactional();
-        List<RecordBatch> accepted = appends.accept(group, sender, sent);
+        List<RecordBatch> accepted = appends.accept(group, sender, sent, sequence);
         TopicConfig topic = config(group);
         long nowMs = WallClock.millis();
         List<RecordBatch> stamped = TimestampRules.apply(topic, accepted, nowMs);

@@ -133,7 +133,7 @@ public final class MovingNode implements Closeable {
                                 100,
                                 MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
-                        topicId -> null),
+                        topicId -> state.image().topic(topicId)),
                 new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 
