@@ -8,6 +8,7 @@ import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.BatchHeader;
+import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
@@ -32,7 +33,7 @@ public final class SurvivingReplica {
     /**
      * Where the replica ends with all entries of its Raft log.
      *
-     * @param offset too high if some of the batches that are not applied yet are duplicates, or will be refused
+     * @param offset too high if some of the batches or commands that are not applied yet are duplicates, or will be refused
      * @param appendMs of the last record; 0 if there is none
      */
     public record End(EntryId entry, long offset, long appendMs) {}
@@ -159,6 +160,11 @@ public final class SurvivingReplica {
                     endOffset += (long) batch.getGapBefore() + batch.getRecordCount();
                     lastMs = command.getNowMs();
                 }
+            }
+            MirrorCopy copy = command.getAppend().getMirror();
+            endOffset = Math.max(endOffset, Math.max(copy.getNextOffset(), copy.getStartOffset()));
+            if (!command.getMirrorFence().getReadOnly()) {
+                endOffset += command.getMirrorFence().getSkip();
             }
         }
     }

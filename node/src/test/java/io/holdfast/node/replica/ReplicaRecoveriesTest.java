@@ -9,9 +9,14 @@ import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.BeginRecoveryCommand;
 import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.internal.v1.MirrorCopy;
+import io.holdfast.internal.v1.MirrorFence;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.PartitionToRecover;
 import io.holdfast.internal.v1.ReportSurvivorCommand;
@@ -23,6 +28,7 @@ import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One survivor's steps in a recovery, with restarts between them. */
@@ -93,6 +100,32 @@ class ReplicaRecoveriesTest {
         continueAlone();
 
         assertOffsetsAfterAnAppend(0L, 1L, SKIP + 2, SKIP + 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 0, 0, 500", "2, 600, 0, 600", "500, 0, 200, 700"})
+    void shouldCountWhatUnappliedEntriesOfAMirrorSkip(long next, long start, long skip, long end) throws Exception {
+        start(PARTITION_ENGINE_SHARED);
+        propose(PartitionCommand.newBuilder()
+                .setAppend(AppendCommand.newBuilder()
+                        .setMirror(MirrorCopy.newBuilder()
+                                .setEpoch(1)
+                                .setFromOffset(2)
+                                .setNextOffset(next)
+                                .setStartOffset(start))));
+        propose(PartitionCommand.newBuilder()
+                .setMirrorFence(MirrorFence.newBuilder().setEpoch(2).setSkip(skip)));
+        assertThat(replica().highWatermark()).isEqualTo(end);
+        long recovery = begin(PartitionToRecover.newBuilder());
+        node.identity.storeReplica(
+                group,
+                node.identity.replica(group).toBuilder()
+                        .setSealedForRecovery(recovery)
+                        .build());
+        restart();
+
+        assertThat(node.recoveries.verify(replica()).orElseThrow().getEndOffset())
+                .isEqualTo(end);
     }
 
     @Test
@@ -264,5 +297,12 @@ class ReplicaRecoveriesTest {
             next = slice.nextOffset();
         }
         assertThat(offsets).containsExactly(expected);
+    }
+
+    private void propose(PartitionCommand.Builder command) {
+        replica()
+                .group()
+                .propose(new NewEntry(ByteBuffer.wrap(command.build().toByteArray()), null))
+                .join();
     }
 }
