@@ -76,6 +76,7 @@ final class Dispatcher {
 
     void tick() {
         selections.dropUnused();
+        selections.members.forgetDeleted(policies);
     }
 
     void clear() {
@@ -85,6 +86,7 @@ final class Dispatcher {
         selective.clear();
         keyed.clear();
         selections.clear();
+        selections.members.forgetDeleted(policies);
         priorities.forget();
     }
 
@@ -93,7 +95,6 @@ final class Dispatcher {
         activeMembers.forget(groupId);
         credits.remove(groupId);
         rounds.remove(groupId);
-        selections.members.forget(groupId);
         keyed.forget(groupId);
     }
 

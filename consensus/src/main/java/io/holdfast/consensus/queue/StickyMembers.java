@@ -37,7 +37,8 @@ final class StickyMembers {
                 .keySet());
     }
 
-    synchronized void forget(long groupId) {
-        members.row(groupId).clear();
+    /** Does not rely on the state of a group in the partition, which another leader may have removed. */
+    synchronized void forgetDeleted(QueuePolicies policies) {
+        members.rowKeySet().removeIf(groupId -> policies.isDeleted(groupId));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Range;
 import io.holdfast.consensus.AwakeClock;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueOpen;
 import io.holdfast.internal.v1.QueueOperation;
@@ -319,5 +320,20 @@ class QueueCoordinatorTest {
                         .finished()
                         .asRanges())
                 .containsExactly(Range.closedOpen(1L, 2L));
+    }
+
+    @Test
+    void shouldForgetTheStickyMembersOfAGroupThatAnotherLeaderHasClosed() {
+        queues.order = QueueOrder.QUEUE_ORDER_STICKY;
+        Refusal notLeader = Refusal.invalid("another one leads");
+        queues.acquire("gone", 1).join();
+        coordinator.follows(notLeader);
+
+        queues.deleted = true;
+        coordinator.follows(notLeader); // the replica closes
+        queues.deleted = false; // only the same id can show what is left
+
+        partition.append("a", "b", "c", "d", "e", "f", "g", "h");
+        assertThat(offsets(queues.acquire(8))).hasSize(8);
     }
 }
