@@ -144,8 +144,8 @@ storage:
   scrub-interval: 168h
   # Bytes per second that this check reads.
   scrub-rate: 8MiB
-  # Memory for the keys that are new in a partition, 24 bytes each, while it is compacted. It is allocated when the first
-  # topic is compacted. If there are more keys, compaction needs several passes.
+  # Memory for the keys that are new in a partition, 24 bytes each, while it is compacted. A small pass takes less.
+  # If there are more keys, compaction needs several passes.
   compaction-memory: 32MiB
   # How long records that compaction or an abort has removed stay on disk, for replicas that are behind. A replica that is
   # further behind copies the whole partition.

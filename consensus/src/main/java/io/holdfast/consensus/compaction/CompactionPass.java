@@ -42,7 +42,12 @@ public final class CompactionPass {
      * @param to end offset of the pass, exclusive
      * @param tombstonesMayGoTo below this offset, records without a value may be removed
      */
-    public record Scope(long start, long compactedTo, long to, long tombstonesMayGoTo) {}
+    public record Scope(long start, long compactedTo, long to, long tombstonesMayGoTo) {
+        /** The size of the {@link LastOffsets} for a pass. Each new record can have a key of its own. */
+        public long tableBytes(long bytesMax) {
+            return Math.min(bytesMax, LastOffsets.bytesFor(to - Math.max(start, compactedTo)));
+        }
+    }
 
     private final Source source;
     private final LastOffsets last;

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.compaction;
 
+import com.google.common.primitives.Longs;
 import io.holdfast.consensus.dedup.MessageId;
 import java.util.Arrays;
 
@@ -21,6 +22,11 @@ public final class LastOffsets {
         places = (int) Math.min(Integer.MAX_VALUE / PLACE_LONGS - 1, Math.max(2, bytes / (PLACE_LONGS * Long.BYTES)));
         table = new long[places * PLACE_LONGS];
         keysMax = Math.max(1, (int) (places * LOAD_MAX));
+    }
+
+    /** The size of a table that so many keys fill by half. */
+    static long bytesFor(long keys) {
+        return 2 * Longs.constrainToRange(keys, 1, Integer.MAX_VALUE) * PLACE_LONGS * Long.BYTES;
     }
 
     public void clear() {

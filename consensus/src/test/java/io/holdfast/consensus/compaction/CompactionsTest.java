@@ -38,4 +38,19 @@ class CompactionsTest {
     private static CompactCommand passTo(long offset) {
         return CompactCommand.newBuilder().setCompactedTo(offset).build();
     }
+
+    @Test
+    void shouldSizeTheTableOfKeysByTheNewRecords() {
+        long limit = 32 << 20;
+        for (int records = 0; records <= 200; records++) {
+            long bytes = new CompactionPass.Scope(0, 1_000_000, 1_000_000 + records, 0).tableBytes(limit);
+            assertThat(bytes).isLessThan(10_000);
+            LastOffsets table = new LastOffsets(bytes);
+            for (int key = 0; key < records; key++) {
+                assertThat(table.put(new byte[] {(byte) key}, key)).isTrue();
+            }
+        }
+        assertThat(new CompactionPass.Scope(0, 0, Long.MAX_VALUE, 0).tableBytes(limit))
+                .isEqualTo(limit);
+    }
 }

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +50,6 @@ public final class Compactor implements AutoCloseable {
     private final Meter removedRecords;
     private final Meter freedBytes;
     private final Object lock = new Object();
-    /** Created when it is needed, and dropped at each check of the hibernated partitions. */
-    private @Nullable LastOffsets last;
 
     private volatile boolean closed;
     private int round;
@@ -94,10 +91,6 @@ public final class Compactor implements AutoCloseable {
     private boolean round() throws InterruptedException {
         boolean hasRewritten = false;
         boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;
-        if (includesHibernated && last != null) {
-            last = null;
-            memory.release(config.compactionBytesMax());
-        }
         for (Map.Entry<GroupId, PartitionReplica> one : state.replicas().entrySet()) {
             if (closed) {
                 return false;
@@ -131,7 +124,9 @@ public final class Compactor implements AutoCloseable {
             return;
         }
         long started = System.nanoTime();
-        CompactionPass pass = new CompactionPass(paced(replica.compaction().source()), lastOffsets());
+        long tableBytes = scope.tableBytes(config.compactionBytesMax());
+        CompactionPass pass = new CompactionPass(paced(replica.compaction().source()), new LastOffsets(tableBytes));
+        memory.take(tableBytes);
         try {
             replica.compaction().run(scope, pass, state.image().supports(FeatureLevel.SECOND));
             LOG.info(
@@ -141,6 +136,7 @@ public final class Compactor implements AutoCloseable {
                     scope.to(),
                     (System.nanoTime() - started) / 1_000_000);
         } finally {
+            memory.release(tableBytes);
             removedRecords.mark(pass.records());
         }
     }
@@ -168,16 +164,6 @@ public final class Compactor implements AutoCloseable {
                 .toList();
         return Math.min(
                 replica.relay().needed(), replica.queues().coordinator().views().needed(groups));
-    }
-
-    private LastOffsets lastOffsets() {
-        LastOffsets made = last;
-        if (made == null) {
-            memory.take(config.compactionBytesMax());
-            made = new LastOffsets(config.compactionBytesMax());
-            last = made;
-        }
-        return made;
     }
 
     /** Rewrites at most one group of segments, so that a busy partition cannot keep the others waiting. Returns whether it did. */
