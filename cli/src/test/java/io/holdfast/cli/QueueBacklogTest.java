@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroupConfig;
@@ -28,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -220,5 +223,27 @@ class QueueBacklogTest {
         assertThat(config("copy"))
                 .as("a copy sends nothing to the queues of the original")
                 .isEqualTo(before.toBuilder().deadLetterExchange(null).build());
+    }
+
+    @Test
+    void shouldLetTheDoctorExamineGroupsThatAreBeingDeleted() {
+        List<String> names = IntStream.range(10, 50).mapToObj(i -> "g" + i).toList();
+        client.topics().create("leaving", 1, 1);
+        for (String name : names) {
+            client.queueGroups()
+                    .create("leaving", name, QueueGroupConfig.builder().build());
+            client.consumerGroups().create(name, ConsumerGroupConfig.builder().build());
+        }
+        run(0, "", "doctor");
+
+        CompletableFuture<Void> deletions =
+                CompletableFuture.runAsync(() -> Lists.reverse(names).forEach(name -> {
+                    client.queueGroups().delete("leaving", name);
+                    client.consumerGroups().delete(name);
+                }));
+        while (!deletions.isDone()) {
+            assertThat(run(0, "", "doctor")).contains("consumer groups examined");
+        }
+        deletions.join();
     }
 }

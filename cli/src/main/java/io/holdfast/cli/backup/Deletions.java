@@ -4,7 +4,7 @@ import io.holdfast.client.HoldfastException;
 import java.io.IOException;
 
 /** Recognizes the failures of calls whose topic or group was deleted after it was listed. */
-final class Deletions {
+public final class Deletions {
     private Deletions() {}
 
     static boolean explain(HoldfastException failure) {
@@ -15,7 +15,7 @@ final class Deletions {
     }
 
     /** Leaves the rest of a task undone if its topic or group was deleted. */
-    static void skipping(Parallel.Task task) throws IOException {
+    public static void skipping(Parallel.Task task) throws IOException {
         try {
             task.run();
         } catch (HoldfastException e) {

@@ -2,6 +2,7 @@ package io.holdfast.cli.doctor;
 
 import static io.holdfast.cli.doctor.Findings.names;
 
+import io.holdfast.cli.backup.Deletions;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ConsumerGroup;
@@ -22,6 +23,7 @@ import io.holdfast.client.ReplicaRole;
 import io.holdfast.client.Replication;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,7 +52,7 @@ final class ClusterExamination {
         this.findings = findings;
     }
 
-    void run() {
+    void run() throws IOException {
         ClusterDescription first = client.cluster().describe();
         List<NodeDescription> statuses = first.nodes();
         statuses.forEach(status -> nodes.put(status.id(), status));
@@ -83,7 +85,7 @@ final class ClusterExamination {
     }
 
     /** The examinations whose calls need a majority. */
-    private void contents(HealthDescription health) {
+    private void contents(HealthDescription health) throws IOException {
         new EngineExamination(findings).run(client.cluster());
         List<Topic> topics = client.topics().list();
         topics(topics, health);
@@ -344,7 +346,7 @@ final class ClusterExamination {
         }
     }
 
-    private void queueGroups(List<MirrorStatus> mirrors, boolean listsClients) {
+    private void queueGroups(List<MirrorStatus> mirrors, boolean listsClients) throws IOException {
         Set<String> mirrored = mirrors.stream()
                 .flatMap(one ->
                         one.queueGroups().stream().map(group -> one.topic().name() + "/" + group))
@@ -355,53 +357,56 @@ final class ClusterExamination {
                 continue; // its members are at the source
             }
             looked++;
-            String stored = "queue group " + group.topic() + "/" + group.name();
-            String name = group.displayName().isEmpty() ? stored : group.displayName() + " (" + stored + ")";
-            long ready = 0;
-            boolean isUpperBound = false;
-            long members = 0;
-            long dead = 0;
-            long parked = 0;
-            for (QueueGroupDescription.Partition partition :
-                    client.queueGroups().describe(group.topic(), group.name()).partitions()) {
-                if (!partition.readyIsUpperBound() || partition.oldestAge() != null) { // otherwise no record may match
-                    ready += partition.ready();
-                    isUpperBound |= partition.readyIsUpperBound();
-                }
-                members += partition.members().size();
-                dead += partition.dead();
-                parked += partition.parked();
-            }
-            if (group.config().paused()) {
-                findings.warning(name + " is paused", "holdfast queue resume starts it again");
-            } else if (ready > 0
-                    && members == 0
-                    && !(listsClients
-                            && client.connections()
-                                    .hasConsumers(group.topic(), group.name())
-                                    .orElse(true))) {
-                findings.warning(
-                        name + " has " + (isUpperBound ? "up to " : "") + ready + " records ready, but no members",
-                        "start its consumers");
-            }
-            if (parked > 0) {
-                findings.warning(
-                        name + " has parked " + parked + " records, and does not deliver later records of their keys",
-                        "holdfast queue peek --state parked shows them, holdfast queue decide settles or retries them");
-            }
-            long letters = dead == 0
-                    ? 0
-                    : client.deadLetters(group.topic(), group.name()).count();
-            if (letters > 0) {
-                findings.warning(
-                        name + " has " + letters + " dead letters",
-                        "holdfast dlq show gives the reasons; dlq redrive delivers them again, dlq purge deletes them");
-            }
+            Deletions.skipping(() -> queueGroup(group, listsClients));
         }
         findings.fine(looked + " queue groups examined");
     }
 
-    private void consumerGroups(List<MirrorStatus> mirrors, List<GroupBacklogs.Backlog> backlogs) {
+    private void queueGroup(QueueGroup group, boolean listsClients) {
+        String stored = "queue group " + group.topic() + "/" + group.name();
+        String name = group.displayName().isEmpty() ? stored : group.displayName() + " (" + stored + ")";
+        long ready = 0;
+        boolean isUpperBound = false;
+        long members = 0;
+        long dead = 0;
+        long parked = 0;
+        for (QueueGroupDescription.Partition partition :
+                client.queueGroups().describe(group.topic(), group.name()).partitions()) {
+            if (!partition.readyIsUpperBound() || partition.oldestAge() != null) { // otherwise no record may match
+                ready += partition.ready();
+                isUpperBound |= partition.readyIsUpperBound();
+            }
+            members += partition.members().size();
+            dead += partition.dead();
+            parked += partition.parked();
+        }
+        if (group.config().paused()) {
+            findings.warning(name + " is paused", "holdfast queue resume starts it again");
+        } else if (ready > 0
+                && members == 0
+                && !(listsClients
+                        && client.connections()
+                                .hasConsumers(group.topic(), group.name())
+                                .orElse(true))) {
+            findings.warning(
+                    name + " has " + (isUpperBound ? "up to " : "") + ready + " records ready, but no members",
+                    "start its consumers");
+        }
+        if (parked > 0) {
+            findings.warning(
+                    name + " has parked " + parked + " records, and does not deliver later records of their keys",
+                    "holdfast queue peek --state parked shows them, holdfast queue decide settles or retries them");
+        }
+        long letters =
+                dead == 0 ? 0 : client.deadLetters(group.topic(), group.name()).count();
+        if (letters > 0) {
+            findings.warning(
+                    name + " has " + letters + " dead letters",
+                    "holdfast dlq show gives the reasons; dlq redrive delivers them again, dlq purge deletes them");
+        }
+    }
+
+    private void consumerGroups(List<MirrorStatus> mirrors, List<GroupBacklogs.Backlog> backlogs) throws IOException {
         Set<String> readOnly = mirrors.stream()
                 .filter(MirrorStatus::isReadOnly)
                 .map(one -> one.topic().name())
@@ -409,18 +414,22 @@ final class ClusterExamination {
         int looked = 0;
         for (ConsumerGroup group : client.consumerGroups().list()) {
             looked++;
-            ConsumerGroupDescription described = client.consumerGroups().describe(group.name());
-            long lag = described.partitions().stream()
-                    .filter(one -> !readOnly.contains(one.partition().topic()))
-                    .mapToLong(ConsumerGroupDescription.Partition::lag)
-                    .sum();
-            ClientExamination.members(described, backlogs, findings);
-            if (described.members().isEmpty() && lag > 0) {
-                findings.warning(
-                        "consumer group " + group.name() + " has no members and is " + lag + " records behind",
-                        "start its consumers, or delete it");
-            }
+            Deletions.skipping(() -> consumerGroup(group, readOnly, backlogs));
         }
         findings.fine(looked + " consumer groups examined");
+    }
+
+    private void consumerGroup(ConsumerGroup group, Set<String> readOnly, List<GroupBacklogs.Backlog> backlogs) {
+        ConsumerGroupDescription described = client.consumerGroups().describe(group.name());
+        long lag = described.partitions().stream()
+                .filter(one -> !readOnly.contains(one.partition().topic()))
+                .mapToLong(ConsumerGroupDescription.Partition::lag)
+                .sum();
+        ClientExamination.members(described, backlogs, findings);
+        if (described.members().isEmpty() && lag > 0) {
+            findings.warning(
+                    "consumer group " + group.name() + " has no members and is " + lag + " records behind",
+                    "start its consumers, or delete it");
+        }
     }
 }
