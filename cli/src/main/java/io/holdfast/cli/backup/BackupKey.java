@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import io.holdfast.cli.PrivateFile;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.text.TextFile;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -86,12 +86,7 @@ final class BackupKey {
     /** Writes a new key file that only its owner can read. It is on disk when this returns. */
     void create(Path file) throws IOException {
         try {
-            if (Files.getFileStore(folderOf(file)).supportsFileAttributeView("posix")) {
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            } else {
-                Files.createFile(file);
-            }
+            PrivateFile.create(file);
         } catch (FileAlreadyExistsException e) {
             throw new ConfigException("name a new file, or use holdfast backup key rotate: " + file + " exists");
         }

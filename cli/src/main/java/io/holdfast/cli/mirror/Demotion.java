@@ -3,6 +3,7 @@ package io.holdfast.cli.mirror;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.cli.Output;
+import io.holdfast.cli.PrivateFile;
 import io.holdfast.cli.RecordText;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
@@ -81,7 +82,8 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
 
     private long save(List<Lineage> topics, Path file) throws IOException {
         long count = 0;
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        PrivateFile.create(file);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             Writer out = new OutputStreamWriter(Channels.newOutputStream(channel), UTF_8);
             for (Lineage both : topics) {
                 for (int p : diverged(both)) {

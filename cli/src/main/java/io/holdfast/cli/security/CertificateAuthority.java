@@ -1,6 +1,7 @@
 package io.holdfast.cli.security;
 
 import com.google.common.net.InetAddresses;
+import io.holdfast.cli.PrivateFile;
 import io.holdfast.node.tls.CertificateNames;
 import io.holdfast.pem.Identity;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -204,9 +204,8 @@ public final class CertificateAuthority {
                 + "-----\n";
         Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(next);
-        boolean isSecret = kind.startsWith("PRIVATE");
-        if (isSecret && Files.getFileStore(file.toAbsolutePath().getParent()).supportsFileAttributeView("posix")) {
-            Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        if (kind.startsWith("PRIVATE")) {
+            PrivateFile.create(next);
         }
         Files.writeString(next, pem, StandardCharsets.US_ASCII);
         Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
