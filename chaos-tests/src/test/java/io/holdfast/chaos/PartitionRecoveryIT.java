@@ -27,6 +27,7 @@ import io.holdfast.client.Settlement;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions on nodes 3 to 5 lose their majority twice. Nodes 1 and 2 keep that of the metadata. Each test continues the one before. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -114,7 +116,7 @@ class PartitionRecoveryIT {
 
     @Test
     @Order(2)
-    void shouldContinueFromASurvivorThatLags() throws Exception {
+    void shouldContinueFromASurvivorThatLags(@TempDir Path backups) throws Exception {
         useAllClients("kept");
         Transaction undecided = transactional.beginTransaction();
         undecided.send(record("ledger", "undecided")).join();
@@ -124,6 +126,7 @@ class PartitionRecoveryIT {
         cluster.stop(3);
         useAllClients("lost");
         undecided.commit();
+        backUp(0, backups.resolve("old"));
         List.of(4, 5).forEach(cluster::stop);
         cluster.start(3);
         awaitSurvivor(4, 5);
@@ -154,6 +157,13 @@ class PartitionRecoveryIT {
         assertThat(records("native")).containsExactly("0 kept", SKIP + 1 + " new");
         assertThat(records("kafka")).containsExactly("0 kept", SKIP + 1 + " new");
         assertThat(send("unused", "first")).isEqualTo(SKIP);
+        backUp(0, backups.resolve("new"));
+        backUp(0, backups.resolve("new"));
+        backUp(1, backups.resolve("old")); // it has the lost records
+    }
+
+    private static void backUp(int exitCode, Path folder) {
+        CommandLineRun.run(exitCode, "backup", "create", folder.toString(), "-a", cluster.address(1));
     }
 
     @Test

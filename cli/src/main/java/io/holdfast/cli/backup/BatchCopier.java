@@ -113,6 +113,19 @@ final class BatchCopier {
         }
     }
 
+    /**
+     * Fails if earlier backups have copied records at offsets that a recovery or a demotion has skipped since. The log ended among these
+     * offsets then, so only files that end there are read.
+     */
+    void checkNoRecords(TopicPartition partition, long from, long until) throws IOException {
+        for (BatchFile file : folder.data(partition, null)) {
+            if (file.end() > from && file.end() <= until && file.hasRecordsFrom(from)) {
+                throw new IOException("use a new folder: this one has records of " + partition + " from offset " + from
+                        + " on, which the cluster has lost or discarded. A restore would bring them back");
+            }
+        }
+    }
+
     /** @param uncommitted ranges that become gaps: the first offset of each and the offset after it, in turn */
     void copyTail(BatchSource source, TopicPartition partition, Snapshot.Tail tail, long end, List<Long> uncommitted)
             throws IOException {

@@ -197,6 +197,17 @@ record BatchFile(BackupStore store, String name, long first, long end) {
         }
     }
 
+    boolean hasRecordsFrom(long offset) throws IOException {
+        try (Reader reader = open()) {
+            for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
+                if (frame.end() > offset && !frame.isGap()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     Reader open() throws IOException {
         return new Reader();
     }
