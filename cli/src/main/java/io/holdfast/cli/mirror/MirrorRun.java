@@ -138,11 +138,12 @@ final class MirrorRun implements AutoCloseable {
             if (targets.failures().containsKey(name)) {
                 topic.stop("at the target: " + targets.failures().get(name));
             } else if (from == null) {
-                topic.stop("at the source: "
-                        + sources.failures()
-                                .getOrDefault(
-                                        name,
-                                        "the topic is deleted. Delete the mirror too, or promote it with --force"));
+                topic.stop(
+                        "at the source: "
+                                + sources.failures()
+                                        .getOrDefault(
+                                                name,
+                                                "the topic is deleted or has expired. Delete its mirror, leave it out with --except, or promote it alone with --force"));
             } else if (to == null) {
                 client.mirrors().follow(from, 0, replicas);
                 notes.say("created the mirror " + name);
