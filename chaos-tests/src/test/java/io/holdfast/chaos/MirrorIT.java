@@ -37,7 +37,9 @@ import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -283,7 +285,9 @@ class MirrorIT {
                 .create("pay", "bank", QueueGroupConfig.builder().build());
         first.send("pay", "a", "b");
         copy("pay");
+        first.run(0, "backup create " + folder.resolve("common"));
         first.send("pay", "lost1", "lost2");
+        first.run(0, "backup create " + folder.resolve("diverged"));
         assertThat(second.run(0, "mirror promote pay --force --plan")).contains("would promote", "May be lost");
         second.run(0, "mirror promote pay --force");
         second.send("pay", "c");
@@ -295,11 +299,17 @@ class MirrorIT {
         assertThat(first.run(1, "mirror run --plan pay" + from)).contains("records that the source lacks");
         Path saved = folder.resolve("saved.json");
         assertThat(first.run(0, "mirror demote pay --save " + saved + from)).contains("saved 2 records");
+        first.run(0, "backup create " + folder.resolve("common"));
         second.run(0, "produce pay " + saved + " --input json");
         first.promote(second, "pay");
 
         assertThat(first.log("pay")).isEqualTo(second.log("pay"));
         assertThat(first.run(0, "consume pay --queue bank").lines()).containsExactly("a", "b", "c", "lost1", "lost2");
+
+        first.run(1, "backup create " + folder.resolve("diverged"));
+        first.run(0, "backup create " + folder.resolve("common"));
+        first.run(0, "backup restore " + folder.resolve("common") + " --topic pay=paid");
+        assertThat(first.values("paid")).isEqualTo(first.values("pay"));
     }
 
     @Test
@@ -320,11 +330,28 @@ class MirrorIT {
         assertThat(first.run(
                         0, "mirror demote prices --save " + folder.resolve("saved") + " --from " + second.address()))
                 .contains("saved 1", "delete it");
+        assertThat(Files.getPosixFilePermissions(folder.resolve("saved")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         first.client().topics().delete("prices");
         try (var mirror = first.mirror(second, "prices")) {
             first.awaitEqual(second, "prices");
         }
         assertThat(first.values("prices")).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldDemoteTheTopicsAfterAStreamThatHasDiverged(@TempDir Path folder) throws Exception {
+        first.run(0, "topic create split-a --stream");
+        first.client().topics().create("split-b", 1, 1);
+        for (String topic : List.of("split-a", "split-b")) {
+            copy(topic);
+            first.send(topic, "lost");
+        }
+        second.run(0, "mirror promote split-* --force");
+
+        assertThat(first.run(
+                        0, "mirror demote split-* --save " + folder.resolve("saved") + " --from " + second.address()))
+                .contains("saved 2", "split-a cannot drop", "split-b can follow");
     }
 
     @Test
@@ -368,7 +395,9 @@ class MirrorIT {
 
         try (var mirror = second.mirror(first, "bad-*")) {
             second.awaitProgress("bad-again", one -> one.problem().contains("created again"));
-            second.awaitProgress("bad-gone", one -> one.problem().contains("deleted"));
+            assertThat(second.awaitProgress("bad-gone", one -> one.problem().contains("deleted"))
+                            .problem())
+                    .contains("--except");
             second.awaitProgress("bad-trimmed", one -> one.missedRecords() == 1);
             second.awaitEqual(first, "bad-trimmed");
         }

@@ -73,9 +73,10 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
                         .allMatch(one -> one.problem().isEmpty() && one.end() == one.highWatermark());
     }
 
-    /** In a compacted topic, the diverged records can have replaced earlier ones. In any topic, both sides can have used an offset. */
+    /** In a compacted topic or a stream, the diverged records can have replaced earlier ones. In any topic, both sides can have used an offset. */
     boolean needsWholeCopy() {
-        long room = to.keepTombstones() == null ? from.status().skip() : 0;
+        boolean replacesRecords = to.keepTombstones() != null || to.status().topic().config().stream() != null;
+        long room = replacesRecords ? 0 : from.status().skip();
         return to.partitions().size() > from.partitions().size()
                 || IntStream.range(0, to.partitions().size())
                         .anyMatch(p -> to.partitions().get(p).end()
