@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.Channel;
+import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.DeclaredQueue;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Permission;
@@ -239,5 +240,27 @@ class SharedNamespaceIT extends TenantConnections {
         }
         subscriber.confirmed("SEND", "", "destination:/amq/queue/" + queue, "user-id:" + ann);
         assertThat(subscriber.next().header("user-id")).isEqualTo(ann);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldShowNoUserIdInDeadLettersOfATopicThatIsNoQueue(boolean byExchange) throws Exception {
+        String topic = ann + "-log";
+        String queue = ann + "-dead";
+        StompWire subscriber = stomp(ann, "/");
+        subscriber.confirmed("SUBSCRIBE", "", "id:1", "destination:/queue/" + queue);
+        client.topics().create(topic, 1, 1);
+        QueueGroupConfig.Builder config = byExchange
+                ? QueueGroupConfig.builder().deadLetterExchange(new DeadLetterExchange("", "", queue, ""))
+                : QueueGroupConfig.builder().deadLetterTopic(queue);
+        client.queueGroups().create(topic, "g", config.build());
+        client.security().grant(List.of(new Permission(ann, Action.CONSUME, ResourceType.GROUP, "g")));
+        produceWithUserIdOfBob(topic);
+
+        Channel own = amqp(ann, "/");
+        own.basicConsume(
+                topic + "::g", (tag, one) -> own.basicReject(one.getEnvelope().getDeliveryTag(), false), tag -> {});
+
+        assertThat(subscriber.next().headers()).containsKey("message-id").doesNotContainKey("user-id");
     }
 }

@@ -12,6 +12,7 @@ import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,12 @@ public final class UserIdRules {
             return record;
         }
         Principal principal = sender.get();
+        return renamed(record, header -> isFalse(header, principal));
+    }
+
+    private static LogRecord renamed(LogRecord record, Predicate<RecordHeader> which) {
         List<RecordHeader> headers = record.headers().stream()
-                .map(header -> isFalse(header, principal) ? new RecordHeader(UNCHECKED, header.value()) : header)
+                .map(header -> which.test(header) ? new RecordHeader(UNCHECKED, header.value()) : header)
                 .toList();
         return new LogRecord(record.timestampMs(), record.key(), record.value(), headers);
     }
@@ -62,6 +67,13 @@ public final class UserIdRules {
                 .map(batch -> BatchRewrite.ifAny(
                         batch, header -> isFalse(header, sender), record -> apply(record, () -> sender)))
                 .toList();
+    }
+
+    /** For a record that a secured cluster moves from this topic to a queue. Only the topics of queues have checked the header. */
+    public static LogRecord movedFrom(MetadataImage image, String topic, LogRecord record) {
+        return hasUserId(record) && !image.namespaces().isQueue(topic)
+                ? renamed(record, header -> header.name().equals(CHECKED))
+                : record;
     }
 
     private static boolean hasUserId(LogRecord record) {

@@ -12,6 +12,7 @@ import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
@@ -40,6 +41,7 @@ final class DeadLetterExchangeSender {
     private static final Duration REMEMBERED_FOR = Duration.ofMinutes(5);
 
     private final ClusterState state;
+    private final boolean isSecured;
     private final DeadLetterRoute exchanges;
     /** Of the letters that are not finished. One that is forgotten can arrive twice. */
     private final Map<Death, Attempts> attempts = CacheBuilder.newBuilder()
@@ -59,8 +61,9 @@ final class DeadLetterExchangeSender {
         }
     }
 
-    DeadLetterExchangeSender(ClusterState state, DeadLetterRoute exchanges) {
+    DeadLetterExchangeSender(ClusterState state, boolean isSecured, DeadLetterRoute exchanges) {
         this.state = state;
+        this.isSecured = isSecured;
         this.exchanges = exchanges;
     }
 
@@ -97,12 +100,13 @@ final class DeadLetterExchangeSender {
         }
         DeadLetterExchange target = group.getConfig().getDeadLetterExchange();
         String queue = target.getQueue().isEmpty() ? group.getTopic() : target.getQueue();
+        LogRecord sent = isSecured ? UserIdRules.movedFrom(state.image(), group.getTopic(), content) : content;
         return exchanges.send(
                 target.getNamespace().isEmpty() ? "/" : target.getNamespace(),
                 queue,
                 target.getExchange(),
                 target.hasRoutingKey() ? target.getRoutingKey() : null,
-                MessageRecords.toMessage(RecordConversion.toApi(content), queue),
+                MessageRecords.toMessage(RecordConversion.toApi(sent), queue),
                 cause(letter.dead().getRoutedAs()),
                 attempts.computeIfAbsent(new Death(replica, group, letter), first -> new Attempts()));
     }

@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.internal.v1.DrainingGroupRow;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.HeaderNames;
@@ -54,6 +55,7 @@ final class DeadLetterMover {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ClusterState state;
+    private final boolean isSecured;
     private final DeadLetterWriter writer;
     private final DeadLetterExchangeSender routed;
     private final QueueMetrics metrics;
@@ -67,6 +69,7 @@ final class DeadLetterMover {
 
     DeadLetterMover(
             ClusterState state,
+            boolean isSecured,
             MemoryShare memory,
             DeadLetterWriter writer,
             DeadLetterExchangeSender routed,
@@ -74,6 +77,7 @@ final class DeadLetterMover {
             Timer timer) {
         this.routed = routed;
         this.state = state;
+        this.isSecured = isSecured;
         this.writer = writer;
         this.metrics = metrics;
         this.memory = memory;
@@ -193,8 +197,11 @@ final class DeadLetterMover {
         int partition = replica.group().group().partition();
         DeadLetterBatch builder = writer.newBatch();
         long next = letters.get(0).dead().getNumber();
+        MetadataImage image = state.image();
+        boolean trustsUserId = isSecured && image.namespaces().isQueue(topic.getName());
         for (DeadLetter letter : letters) {
-            if (!builder.add(record(letter, group, partition))) {
+            LogRecord record = record(letter, group, partition);
+            if (!builder.add(trustsUserId ? UserIdRules.movedFrom(image, group.getTopic(), record) : record)) {
                 break;
             }
             next = letter.dead().getNumber() + 1;

@@ -55,9 +55,10 @@ public final class QueueServices implements AutoCloseable {
         temporaryLetters = new TemporaryDeadLetterRoute(exchanges, writer, node.executor());
         DeadLetterMover mover = new DeadLetterMover(
                 state,
+                node.access().isEnforced(),
                 node.memory().share(MemoryUse.DEAD_LETTERS),
                 writer,
-                new DeadLetterExchangeSender(state, exchanges),
+                new DeadLetterExchangeSender(state, node.access().isEnforced(), exchanges),
                 metrics,
                 Timer.of(node.timer(), node.executor()));
         drains = new GroupDrains(node);
