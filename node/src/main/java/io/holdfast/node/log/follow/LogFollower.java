@@ -48,6 +48,15 @@ public final class LogFollower {
     private final Set<Partition> followed = new HashSet<>();
     private final Deque<Partition> due = new ArrayDeque<>();
     private final List<Partition> behindParent = new ArrayList<>();
+
+    /** Their pages were dropped. They are first in {@link #due}, and no other read begins, because a faster one would win again. */
+    private final Set<Partition> owedTurn = new HashSet<>();
+
+    private Duration headStart = Duration.ZERO;
+
+    /** Of the last read. */
+    private CompletableFuture<Void> headStartOver = CompletableFuture.completedFuture(null);
+
     private int reads;
     private boolean isStopped;
 
@@ -165,6 +174,11 @@ public final class LogFollower {
         this.timer = timer;
     }
 
+    /** For a client that takes one page at a time: the next read begins only when the last one has ended, or has lasted so long. */
+    public void giveReadsHeadStart(Duration time) {
+        headStart = time;
+    }
+
     /** Follows a partition from the next {@link #resume} on, unless it does so already. Without memory for it, following fails. */
     public void add(Source source, int partition) {
         Partition added = new Partition(source, partition);
@@ -187,7 +201,9 @@ public final class LogFollower {
         followed.removeIf(partition -> partition.source == source);
         memory.release((long) (before - followed.size()) * source.partitionBytes());
         due.removeIf(partition -> partition.source == source);
+        owedTurn.removeIf(partition -> partition.source == source);
         behindParent.removeIf(partition -> partition.source == source);
+        headStartOver.complete(null); // no step of a removed partition runs
     }
 
     public void stop() {
@@ -204,14 +220,24 @@ public final class LogFollower {
             return;
         }
         behindParent.removeIf(partition -> mayRead(partition.source, partition.number) && due.add(partition));
-        while (reads < readsMax && !due.isEmpty()) {
+        while (!due.isEmpty() && isTurnOf(due.element())) {
             Partition partition = due.remove();
             if (mayRead(partition.source, partition.number)) {
                 read(partition);
             } else {
+                owedTurn.remove(partition);
                 behindParent.add(partition);
             }
         }
+    }
+
+    private boolean isTurnOf(Partition partition) {
+        return reads < readsMax && headStartOver.isDone() && (owedTurn.isEmpty() || owedTurn.contains(partition));
+    }
+
+    private void keepTurn(Partition partition) {
+        owedTurn.add(partition);
+        due.addFirst(partition);
     }
 
     /** A partition that has taken keys from another one waits for the older records of these keys, in all its ancestors. */
@@ -234,7 +260,16 @@ public final class LogFollower {
     private void read(Partition partition) {
         long offset = partition.next();
         reads++;
-        after(partition, () -> partition.source.page(partition.number, offset), true, (page, failure) -> {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        if (!headStart.isZero()) {
+            headStartOver = over;
+        }
+        CompletableFuture<Page> read = FutureFailures.caught(() -> partition.source.page(partition.number, offset));
+        if (!headStart.isZero() && !read.isDone()) {
+            after(partition, () -> delay(headStart.toMillis()), false, (ok, failure) -> over.complete(null));
+        }
+        after(partition, () -> read, true, (page, failure) -> {
+            over.complete(null);
             if (failure == null) {
                 received(partition, offset, page);
             } else {
@@ -244,10 +279,14 @@ public final class LogFollower {
     }
 
     private void received(Partition partition, long offset, Page page) {
+        owedTurn.remove(partition);
         if (page.send == null) {
             partition.source.next().put(partition.number, page.nextOffset);
         } else if (isReady.getAsBoolean()) {
             page.send.run();
+        } else {
+            keepTurn(partition);
+            return;
         }
         long next = partition.next();
         if (next >= page.highWatermark) {
@@ -289,21 +328,27 @@ public final class LogFollower {
                 readLater(partition, null);
             } else if (first <= next) {
                 end(refusal); // the position is beyond the end of the log
-            } else {
-                if (isReady.getAsBoolean()) {
-                    partition.source.next().put(partition.number, first);
-                    partition.source.sendDeleted(partition.number, next, first);
-                }
+            } else if (isReady.getAsBoolean()) {
+                owedTurn.remove(partition);
+                partition.source.next().put(partition.number, first);
+                partition.source.sendDeleted(partition.number, next, first);
                 due.add(partition);
+            } else {
+                keepTurn(partition);
             }
         });
     }
 
     private void readLater(Partition partition, @Nullable Duration delay) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
+        owedTurn.remove(partition);
         long millis = Math.max(RETRY_MS_MIN, delay == null ? 0 : delay.toMillis());
+        after(partition, () -> delay(millis), false, (ok, failure) -> due.add(partition));
+    }
+
+    private CompletableFuture<Void> delay(long millis) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
         timer.schedule(() -> over.complete(null), TimeUnit.MILLISECONDS.toNanos(millis));
-        after(partition, () -> over, false, (ok, failure) -> due.add(partition));
+        return over;
     }
 
     /** Runs a step with the result of some work, if the partition is still followed then. */

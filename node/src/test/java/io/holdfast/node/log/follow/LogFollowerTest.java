@@ -10,6 +10,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.StoredRecord;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,6 +34,7 @@ class LogFollowerTest implements LogFollower.ResponseSource {
     private final MemoryShare share = MemoryShare.of(4 << 20);
     private boolean isReady = true;
     private int reads;
+    private int silentPartition = -1;
     private final Deque<Refusal> refusals = new ArrayDeque<>();
     private final List<Refusal> failures = new ArrayList<>();
 
@@ -86,6 +88,34 @@ class LogFollowerTest implements LogFollower.ResponseSource {
         assertThat(sent).hasSize(2_000);
         assertThat(sent.subList(0, 1_000)).as("partitions take turns").doesNotHaveDuplicates();
         assertThat(reads).isEqualTo(READS_MAX + 2_000);
+    }
+
+    @Test
+    void shouldKeepTheTurnOfADroppedPage() {
+        IntStream.range(0, 3).forEach(partition -> add(partition, 10));
+
+        for (int i = 0; i < 6; i++) {
+            isReady = true;
+            follower.resume();
+            steps.removeLast().run();
+            isReady = false;
+            run();
+        }
+
+        assertThat(sent).containsExactlyInAnyOrder(0, 0, 1, 1, 2, 2);
+    }
+
+    @Test
+    void shouldPassASilentPartitionAfterItsHeadStart() {
+        follower.giveReadsHeadStart(Duration.ofSeconds(1));
+        silentPartition = 0;
+        IntStream.range(0, 3).forEach(partition -> add(partition, 2));
+        follower.resume();
+        assertThat(reads).isOne();
+
+        run();
+
+        assertThat(sent).containsExactly(1, 2, 1, 2);
     }
 
     @Test
@@ -145,6 +175,9 @@ class LogFollowerTest implements LogFollower.ResponseSource {
     @Override
     public CompletableFuture<ReadResponse> read(RequestContext context, int partition, long offset) {
         reads++;
+        if (partition == silentPartition) {
+            return new CompletableFuture<>();
+        }
         if (!refusals.isEmpty()) {
             return CompletableFuture.failedFuture(refusals.remove());
         }

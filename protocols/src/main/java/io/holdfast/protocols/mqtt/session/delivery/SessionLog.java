@@ -13,6 +13,7 @@ import io.holdfast.node.subject.service.HomeOrder;
 import io.holdfast.node.subject.service.HomeSubjects;
 import io.holdfast.record.WallClock;
 import io.holdfast.subject.SubjectFilter;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  * ones are taken. Only on the thread of the session, except {@link #follows}.
  */
 final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
-    /** It takes one page at a time. With more reads, the fastest partition would win each time, and the other pages would be dropped. */
-    private static final int READS_MAX = 1;
+    private static final int READS_MAX = 4;
+
+    /** How long a slow partition delays the others. Without it, the fastest one would be first on each connection. */
+    private static final Duration HEAD_START = Duration.ofMillis(500);
 
     private final DeliveryContext resources;
     private final SessionConnection client;
@@ -94,6 +97,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
                 client::fail,
                 client.thread(),
                 resources.logs().timer());
+        follower.giveReadsHeadStart(HEAD_START);
     }
 
     /** See {@link FollowedTopics#follows}. */
