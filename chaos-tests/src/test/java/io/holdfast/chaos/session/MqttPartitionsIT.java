@@ -131,6 +131,28 @@ class MqttPartitionsIT {
         assertThat(byName(got).keySet()).hasSize(4);
     }
 
+    @Test
+    void shouldShareARecordOfAFormerHomeWhateverItsEventTime() throws IOException {
+        HomeTopics.create(cluster, client, "dated", 1, 1, "dated.>");
+        try (Device absent = connect(1, "dated")) {
+            absent.subscribe("$share/g/dated/+", 1);
+            absent.leave();
+        }
+        long now = System.currentTimeMillis();
+        try (Producer producer = client.newProducer()) {
+            for (long time : List.of(now + 1_800_000, now)) {
+                producer.send(new ProducerRecord("dated", 0, null, new byte[] {'1'}, List.of(), time)
+                                .withSubject(time == now ? "dated.now" : "dated.ahead"))
+                        .join();
+            }
+        }
+        client.topics().update("dated", config -> config.subjects("undated.>"));
+
+        try (Device member = connect(1, "dated")) {
+            assertThat(member.take(2)).containsExactlyInAnyOrder("dated/ahead=1", "dated/now=1");
+        }
+    }
+
     /** Each partition gets messages with a name of its own. */
     private static void fill(String topic, int partitions, int messages, int bytes) {
         try (Producer producer = client.newProducer()) {

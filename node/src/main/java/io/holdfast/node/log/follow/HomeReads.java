@@ -99,8 +99,12 @@ public final class HomeReads {
 
     /** The first offset that is still stored. */
     public CompletableFuture<Long> earliest(TopicPartition partition) {
-        Start earliest = Start.newBuilder().setEarliest(true).build();
-        return lookup(List.of(partition), earliest, wanted -> !isSilent(wanted)).thenApply(found -> {
+        return offset(partition, Start.newBuilder().setEarliest(true).build());
+    }
+
+    /** Fails with UNAVAILABLE if the leader does not answer. */
+    public CompletableFuture<Long> offset(TopicPartition partition, Start at) {
+        return lookup(List.of(partition), at, wanted -> !isSilent(wanted)).thenApply(found -> {
             if (found.isEmpty()) {
                 throw MissingMajority.explain(node.state(), partition, SilentPartitions.noLeader());
             }

@@ -16,6 +16,9 @@ public final class HomeSubjects {
     /** By which the clocks of nodes may differ. */
     public static final long CLOCK_MARGIN_MS = 5_000;
 
+    public static final long ALWAYS = Long.MAX_VALUE;
+    public static final long NEVER = Long.MIN_VALUE;
+
     private final List<SubjectFilter> filters;
     /** The append time up to which the records of each claim count. */
     private volatile Map<SubjectFilter, Long> claimedUntilMs = Map.of();
@@ -33,7 +36,7 @@ public final class HomeSubjects {
                     .forEach((claim, endedMs) -> next.merge(claim, endedMs + HomeOrder.LATE_WRITES_MS, Math::max));
             for (SubjectFilter claim : claims.filters()) {
                 if (filters.stream().anyMatch(claim::overlaps)) {
-                    next.put(claim, Long.MAX_VALUE);
+                    next.put(claim, ALWAYS);
                 }
             }
         }
@@ -46,11 +49,17 @@ public final class HomeSubjects {
     }
 
     public boolean has(Subject subject, long appendMs) {
+        return appendMs <= untilMs(subject);
+    }
+
+    /** The append time up to which the records of a subject count: {@link #ALWAYS}, {@link #NEVER}, or the end of its claims. */
+    public long untilMs(Subject subject) {
+        long untilMs = NEVER;
         for (Map.Entry<SubjectFilter, Long> claim : claimedUntilMs.entrySet()) {
-            if (appendMs <= claim.getValue() && claim.getKey().matches(subject)) {
-                return filters.stream().anyMatch(filter -> filter.matches(subject));
+            if (claim.getValue() > untilMs && claim.getKey().matches(subject)) {
+                untilMs = claim.getValue();
             }
         }
-        return false;
+        return filters.stream().anyMatch(filter -> filter.matches(subject)) ? untilMs : NEVER;
     }
 }

@@ -119,11 +119,16 @@ final class FollowedTopics {
 
     /** Whether permissions on subjects open this stored message. */
     boolean has(long topicId, LiveMessage message, long appendMs) {
+        return appendMs <= untilMs(topicId, message);
+    }
+
+    /** See {@link HomeSubjects#untilMs}. */
+    long untilMs(long topicId, LiveMessage message) {
         if (isInFallback(message)) {
-            return true;
+            return HomeSubjects.ALWAYS;
         }
         HomeSubjects ofTopic = subjects.get(topicId);
-        return ofTopic != null && ofTopic.has(message.subject(), appendMs);
+        return ofTopic == null ? HomeSubjects.NEVER : ofTopic.untilMs(message.subject());
     }
 
     /** Whether a live message that matches the filters comes from a log too. */

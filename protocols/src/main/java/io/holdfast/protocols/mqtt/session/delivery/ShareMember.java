@@ -6,8 +6,11 @@ import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.feed.LeasedMessage;
+import io.holdfast.node.request.HeldRecords;
 import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.service.HomeSubjects;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** One MQTT session as a consumer in the queue groups of one filter of a shared subscription. Only on its thread, except {@link #follows}. */
 final class ShareMember {
@@ -130,6 +134,8 @@ final class ShareMember {
         inbox.giveBack(subscribed);
     }
 
+    private record ClaimEnd(int partition, long timeMs) {}
+
     private final class Receiver implements MessageReceiver {
         private final TopicRow topic;
 
@@ -154,25 +160,46 @@ final class ShareMember {
                 }
             }
             // A record can be here before the claim that let it in.
-            boolean isKnown = messages.stream().allMatch(this::isPermitted);
+            boolean isKnown = messages.stream().allMatch(one -> untilMs(one) == HomeSubjects.ALWAYS);
             CompletableFuture<Void> known = isKnown
                     ? CompletableFuture.completedFuture(null)
                     : resources.refresh().refreshed().thenRunAsync(ShareMember.this::update, client.thread());
-            return known.handleAsync((ok, failure) -> take(messages, failure == null), client.thread())
+            return known.thenCompose(ok -> arePermitted(messages))
+                    .handleAsync((permitted, failure) -> take(messages, permitted), client.thread())
                     .thenCompose(taken -> taken);
         }
 
-        private boolean isPermitted(SharedInbox.Leased one) {
-            return topics.has(
-                    topic.getTopicId(), one.message(), one.message().record().timestampMs());
+        private long untilMs(SharedInbox.Leased one) {
+            return topics.untilMs(topic.getTopicId(), one.message());
         }
 
-        private CompletableFuture<Void> take(List<SharedInbox.Leased> messages, boolean knowsClaims) {
-            List<SharedInbox.Leased> permitted = new ArrayList<>();
+        /** A lease has no append time, so the end of a claim is compared as an offset. */
+        private CompletableFuture<List<Boolean>> arePermitted(List<SharedInbox.Leased> messages) {
+            Map<ClaimEnd, CompletableFuture<Long>> ends = new HashMap<>();
+            List<CompletableFuture<Boolean>> each = new ArrayList<>();
             for (SharedInbox.Leased one : messages) {
-                if (isClosed || !knowsClaims) {
+                long untilMs = untilMs(one);
+                if (untilMs == HomeSubjects.ALWAYS || untilMs == HomeSubjects.NEVER) {
+                    each.add(CompletableFuture.completedFuture(untilMs == HomeSubjects.ALWAYS));
+                } else {
+                    HeldRecords.Place place = one.lease().place();
+                    CompletableFuture<Long> end = ends.computeIfAbsent(
+                            new ClaimEnd(place.partition(), untilMs),
+                            at -> resources.logs().endAt(topic, at.partition, at.timeMs));
+                    each.add(end.thenApply(offset -> place.offset() < offset));
+                }
+            }
+            return GrpcFutures.all(each);
+        }
+
+        /** @param arePermitted null if that is unknown */
+        private CompletableFuture<Void> take(List<SharedInbox.Leased> messages, @Nullable List<Boolean> arePermitted) {
+            List<SharedInbox.Leased> permitted = new ArrayList<>();
+            for (int i = 0; i < messages.size(); i++) {
+                SharedInbox.Leased one = messages.get(i);
+                if (isClosed || arePermitted == null) {
                     one.lease().giveBack();
-                } else if (isPermitted(one)) {
+                } else if (arePermitted.get(i)) {
                     permitted.add(one);
                 } else {
                     one.lease().settle(HeldMessage.Verdict.ACCEPT);

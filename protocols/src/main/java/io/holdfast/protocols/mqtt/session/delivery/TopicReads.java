@@ -92,6 +92,12 @@ final class TopicReads {
                 .build();
     }
 
+    /** The offset after the records that were appended up to a time. */
+    CompletableFuture<Long> endAt(TopicRow topic, int partition, long timeMs) {
+        Start after = Start.newBuilder().setTime(Headers.timestamp(timeMs + 1)).build();
+        return reads.offset(HomeReads.partition(topic, partition), after);
+    }
+
     /** See {@link HomeReads#follow}. */
     CompletableFuture<LogPage> page(TopicRow topic, ReadRequest request) {
         return once(
