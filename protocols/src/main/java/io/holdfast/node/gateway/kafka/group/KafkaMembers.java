@@ -59,6 +59,7 @@ public final class KafkaMembers {
     private static final Duration REBALANCE_MAX = Duration.ofHours(1);
 
     private static final long WEIGHT_MAX = 2_000_000;
+    private static final int CHARACTERS_PER_WEIGHT = 20;
     private static final Duration FORGET_AFTER = Duration.ofMinutes(15);
 
     private final GatewayGroups groups;
@@ -90,7 +91,8 @@ public final class KafkaMembers {
             Map<PartitionRef, Long> assigned,
             Set<PartitionRef> restarting) {
         int weight() {
-            return 10 + topics.size() + owned.size() + assigned.size();
+            int characters = client.id().length() + instanceId.length() + rack.length();
+            return 10 + topics.size() + owned.size() + assigned.size() + characters / CHARACTERS_PER_WEIGHT;
         }
     }
 
