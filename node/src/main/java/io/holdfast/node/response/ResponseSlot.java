@@ -64,7 +64,7 @@ public final class ResponseSlot implements ReadAllowance {
                         .read(bytesMax, 0, cancelled, read)
                         .whenComplete((found, failure) -> {
                             if (failure == null && memory.bytes() > 0) {
-                                held.replaceBy(memory);
+                                holdLarger(memory);
                             } else {
                                 memory.close();
                             }
@@ -75,6 +75,17 @@ public final class ResponseSlot implements ReadAllowance {
                             ? read(needed, bytesMax, waitNanos - (System.nanoTime() - began), cancelled, read)
                             : CompletableFuture.failedFuture(failure);
                 });
+    }
+
+    /** A call can make several reads. Their sum could grow until the call waits for itself; {@link #take} counts what is missing. */
+    private void holdLarger(Reservation memory) {
+        synchronized (recipient.budget) {
+            if (memory.bytes() > held.bytes()) {
+                held.replaceBy(memory);
+            } else {
+                memory.close();
+            }
+        }
     }
 
     private CompletableFuture<Reservation> reserve(

@@ -43,6 +43,15 @@ class ResponseSlotTest {
     }
 
     @Test
+    void shouldKeepTheMemoryOfTheLargestReadOfACall() {
+        read(slot, 100);
+        read(slot, MIB);
+        read(slot, 100);
+
+        assertThat(share.used()).isEqualTo(MIB);
+    }
+
+    @Test
     void shouldPassTheMemoryOfAReadToTheTransport() {
         List<Reservation> sent = new ArrayList<>();
         try (ReadAllowance next = slot.forNextResponse()) {
