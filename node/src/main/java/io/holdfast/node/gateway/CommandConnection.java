@@ -208,6 +208,7 @@ public final class CommandConnection {
         SslContext tls = Objects.requireNonNull(offeredTls);
         output.send();
         channel.pipeline().addFirst(tls.newHandler(channel.alloc()), new CertificateExpiryCheck(tls));
+        login.tlsBegins();
     }
 
     /**

@@ -137,6 +137,14 @@ public final class ConnectionLogin {
         return known == null ? byCertificate() : known;
     }
 
+    /** A client that was anonymous in plain text can show a certificate. */
+    synchronized void tlsBegins() {
+        Caller before = caller;
+        if (before != null && before.principal().kind() == Principal.Kind.ANONYMOUS) {
+            caller = null;
+        }
+    }
+
     /** With the lock, so that it never replaces a login that happens at the same time. */
     private synchronized Caller byCertificate() {
         if (caller == null) {
