@@ -42,7 +42,7 @@ final class RemoteReads {
                     }
                     ReadRequest.Builder next =
                             request.toBuilder().setStart(Start.newBuilder().setOffset(first.getNextOffset()));
-                    return calls.afterWait(next.build(), next.clearWait().build());
+                    return calls.afterWait(next.build(), next.clearWait().build(), first);
                 }));
     }
 
@@ -57,7 +57,7 @@ final class RemoteReads {
                     }
                     FindRecordsRequest.Builder next =
                             request.toBuilder().setStart(Start.newBuilder().setOffset(first.getNextOffset()));
-                    return calls.afterWait(next.build(), next.clearWait().build());
+                    return calls.afterWait(next.build(), next.clearWait().build(), first);
                 }));
     }
 
@@ -78,28 +78,42 @@ final class RemoteReads {
         CompletableFuture<R> now(Q request) {
             return context.withMemory(
                     bytesMax,
-                    grant -> call(grant, request).thenApply(response -> {
+                    grant -> answer(call(grant, request)).thenApply(response -> {
                         keep.accept(grant, response);
                         return response;
                     }));
         }
 
-        /** A read that waits for records holds no memory: it asks with room for none, and reads again when the other node says that one is there. */
-        CompletableFuture<R> afterWait(Q withWait, Q withoutWait) {
-            return call(MemoryGrant.upTo(1), withWait)
-                    .exceptionallyCompose(failure -> AcquireTerms.neededBytes(failure) > 0
-                            ? now(withoutWait)
-                            : CompletableFuture.failedFuture(failure));
+        /** A read that waits for records holds no memory: it asks with room for none, and reads again when the other node says that one is there. *
+         * @param empty the answer if the caller cancels the wait
+         */
+        CompletableFuture<R> afterWait(Q withWait, Q withoutWait, R empty) {
+            ListenableFuture<R> wait = call(MemoryGrant.upTo(1), withWait);
+            CompletableFuture<R> answer = answer(wait);
+            context.whenCancelledBefore(answer, () -> wait.cancel(true));
+            return answer.exceptionallyCompose(failure -> {
+                if (wait.isCancelled()) {
+                    return CompletableFuture.completedFuture(empty);
+                }
+                return AcquireTerms.neededBytes(failure) > 0
+                        ? now(withoutWait)
+                        : CompletableFuture.failedFuture(failure);
+            });
         }
 
-        private CompletableFuture<R> call(MemoryGrant grant, Q request) {
+        private ListenableFuture<R> call(MemoryGrant grant, Q request) {
             ClientCall<Q, R> call = Forwarder.within(grant, to).newCall(method, CallOptions.DEFAULT);
-            return GrpcFutures.future(ClientCalls.futureUnaryCall(call, request))
-                    .exceptionallyCompose(failure -> {
-                        Refusal refusal = Errors.refusal(failure);
-                        return CompletableFuture.failedFuture(
-                                AcquireTerms.neededBytes(refusal) > 0 ? refusal : failure);
-                    });
+            return ClientCalls.futureUnaryCall(call, request);
+        }
+
+        private CompletableFuture<R> answer(ListenableFuture<R> call) {
+            return GrpcFutures.future(call).exceptionallyCompose(failure -> {
+                if (call.isCancelled()) {
+                    return CompletableFuture.failedFuture(failure);
+                }
+                Refusal refusal = Errors.refusal(failure);
+                return CompletableFuture.failedFuture(AcquireTerms.neededBytes(refusal) > 0 ? refusal : failure);
+            });
         }
     }
 }
