@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestMemory;
+import io.holdfast.node.server.SocketSink;
 import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -207,7 +208,10 @@ public final class CommandConnection {
     public void startTls() {
         SslContext tls = Objects.requireNonNull(offeredTls);
         output.send();
-        channel.pipeline().addFirst(tls.newHandler(channel.alloc()), new CertificateExpiryCheck(tls));
+        String sink = channel.pipeline().context(SocketSink.class).name(); // it must stay next to the socket
+        channel.pipeline()
+                .addAfter(sink, null, new CertificateExpiryCheck(tls))
+                .addAfter(sink, null, tls.newHandler(channel.alloc()));
         login.tlsBegins();
     }
 

@@ -3,9 +3,11 @@ package io.holdfast.node.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.node.request.Caller;
+import io.holdfast.node.server.SocketSink;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import org.junit.jupiter.api.Test;
 
 class CommandConnectionTest implements CommandConnection.Protocol {
@@ -21,6 +23,9 @@ class CommandConnectionTest implements CommandConnection.Protocol {
         connection.startTls();
 
         assertThat(connection.context().caller()).isNotSameAs(inPlainText);
+        assertThat(channel.pipeline().toMap().values())
+                .<Class<?>>map(Object::getClass)
+                .containsSubsequence(SocketSink.class, SslHandler.class, CertificateExpiryCheck.class);
         channel.finishAndReleaseAll();
     }
 
