@@ -28,6 +28,11 @@ public final class NamePattern {
         }
     }
 
+    /** Of the expression, in characters. */
+    public int length() {
+        return pattern.pattern().length();
+    }
+
     /** What is wrong with an expression; null if it is valid. */
     public static @Nullable String problem(String expression) {
         try {

@@ -79,8 +79,8 @@ final class ProjectPages implements Pages {
                         BODY_BYTES_MAX,
                         body -> convert(body.length, () -> request(one, name, head, body))
                                 .thenCompose(request -> one.call.run(context.afterUpload(), request))
-                                .thenCompose(
-                                        response -> convert(response.getSerializedSize(), () -> answer(response))));
+                                .thenCompose(response ->
+                                        convert(response.getSerializedSize(), () -> answer(head, response))));
             }
         }
         if (IAM_VERBS.contains(Route.Parts.of(head.path()).verb())) {
@@ -108,9 +108,13 @@ final class ProjectPages implements Pages {
         return request.build(prototype);
     }
 
-    private static Answer answer(Message response) {
+    private static Answer answer(RequestHead head, Message response) {
         try {
-            return Answer.json(PRINTER.print(response).getBytes(UTF_8));
+            byte[] json = PRINTER.print(response).getBytes(UTF_8);
+            if (head.isGet()) {
+                head.socket().jsonResponse().checkFits(json.length);
+            }
+            return Answer.json(json);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("a response has a field of an unknown type", e);
         }

@@ -92,7 +92,8 @@ public final class KafkaMembers {
             Set<PartitionRef> restarting) {
         int weight() {
             int characters = client.id().length() + instanceId.length() + rack.length();
-            return 10 + topics.size() + owned.size() + assigned.size() + characters / CHARACTERS_PER_WEIGHT;
+            int compiled = pattern == null ? 0 : pattern.length(); // a character can become an object
+            return 10 + compiled + topics.size() + owned.size() + assigned.size() + characters / CHARACTERS_PER_WEIGHT;
         }
     }
 
