@@ -84,7 +84,9 @@ final class RemoteReads {
                     }));
         }
 
-        /** A read that waits for records holds no memory: it asks with room for none, and reads again when the other node says that one is there. *
+        /**
+         * A read that waits for records holds no memory: it asks with room for none, and reads again when the other node says that one is there.
+         *
          * @param empty the answer if the caller cancels the wait
          */
         CompletableFuture<R> afterWait(Q withWait, Q withoutWait, R empty) {

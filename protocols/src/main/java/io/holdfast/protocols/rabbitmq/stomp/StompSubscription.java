@@ -62,22 +62,21 @@ final class StompSubscription implements MessageReceiver {
     private QueueConsumer browse() {
         QueueConsumer browser =
                 new BrowsingConsumer(context.connection(), context.channel(), queue, asked.options(), this);
-        browser.drained()
-                .runAfterBothAsync(
-                        confirmed,
-                        () -> context.connection()
-                                .output()
-                                .answer(new StompFrameWriter(
-                                                "MESSAGE", context.replyQueue().version())
-                                        .header("subscription", asked.options().name())
-                                        .header(
-                                                "destination",
-                                                asked.destination().text())
-                                        .header("message-id", "0")
-                                        .header("browser", "end")
-                                        .end()),
-                        context);
+        browser.drained().runAfterBothAsync(confirmed, this::sendEndOfBrowser, context);
         return browser;
+    }
+
+    private void sendEndOfBrowser() {
+        if (!isStopped) {
+            context.connection()
+                    .output()
+                    .answer(new StompFrameWriter("MESSAGE", context.replyQueue().version())
+                            .header("subscription", asked.options().name())
+                            .header("destination", asked.destination().text())
+                            .header("message-id", "0")
+                            .header("browser", "end")
+                            .end());
+        }
     }
 
     @Override
