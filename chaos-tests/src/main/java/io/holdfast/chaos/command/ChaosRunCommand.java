@@ -41,6 +41,9 @@ final class ChaosRunCommand implements Callable<Integer> {
     private static final double MILLIS_PER_MINUTE = 60_000;
     private static final int SMOKE_REST_MS = 600;
 
+    /** Two processors then have time left for a node that copies its replicas. */
+    private static final int USAGE_REST_MS = 2_000;
+
     @Spec
     CommandSpec spec = CommandSpec.create();
 
@@ -182,8 +185,9 @@ final class ChaosRunCommand implements Callable<Integer> {
                 .forEach(command::add);
         command.addAll(NodeArchive.SHORT_RUN);
         command.addAll(archive);
-        if (smoke) {
-            command.add("-D" + Workload.REST_PROPERTY + "=" + SMOKE_REST_MS);
+        if (smoke || scenario.measuresUsage()) {
+            command.add(
+                    "-D" + Workload.REST_PROPERTY + "=" + (scenario.measuresUsage() ? USAGE_REST_MS : SMOKE_REST_MS));
         }
         command.addAll(List.of("-cp", NodeArchive.classPath(), OneScenario.class.getName()));
         command.addAll(List.of(

@@ -36,7 +36,7 @@ final class OneScenario {
     public static void main(String[] args) throws IOException {
         Scenario scenario = Scenarios.find(args[0]).orElseThrow();
         Path folder = Path.of(args[1]);
-        List<String> jvm = new ArrayList<>(NodeArchive.SHORT_RUN);
+        List<String> jvm = new ArrayList<>(scenario.measuresUsage() ? List.of() : NodeArchive.SHORT_RUN);
         jvm.addAll(Arrays.asList(args).subList(FIXED_ARGUMENTS, args.length));
         Runner runner = new Runner(
                 (where, what) -> layOut(where, what, args[4], jvm),

@@ -17,7 +17,9 @@ public enum Ability {
     /** Slow and failing flushes. */
     SYNCS("delay flushes, or make them fail"),
     /** Filling the disk of a node. */
-    SMALL_DISK("fill a disk");
+    SMALL_DISK("fill a disk"),
+    /** No fault: reading the heap, the threads and the open files of a node. */
+    USAGE("measure the resources of a node");
 
     private final String words;
 

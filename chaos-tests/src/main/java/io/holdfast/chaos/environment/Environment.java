@@ -111,6 +111,10 @@ public interface Environment extends AutoCloseable {
 
     boolean isRunning(int node);
 
+    default ProcessUsage usage(int node) throws IOException {
+        throw new UnsupportedOperationException(Ability.USAGE.words());
+    }
+
     /** Starts the process of a node. Does not wait until it is ready. */
     void start(int node) throws IOException;
 

@@ -93,6 +93,10 @@ public final class ProcessEnvironment implements Environment {
         return created;
     }
 
+    public LocalCluster cluster() {
+        return cluster;
+    }
+
     /** Makes the cluster encrypt connections and check users. Call it before the first start. */
     public ProcessEnvironment secured() throws IOException {
         cluster.secure(false);
@@ -157,7 +161,16 @@ public final class ProcessEnvironment implements Environment {
         if (faultLibrary != null) {
             all.addAll(Set.of(Ability.POWER, Ability.CLOCK, Ability.SYNCS));
         }
+        if (ProcessUsage.isMeasurable()) {
+            all.add(Ability.USAGE);
+        }
         return all;
+    }
+
+    @Override
+    public ProcessUsage usage(int node) throws IOException {
+        return ProcessUsage.of(
+                cluster.node(node).pid(), cluster.node(node).folder().resolve("heap.txt"));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.v1.GetRoutesRequest;
 import io.holdfast.v1.GetRoutesResponse;
@@ -227,6 +228,12 @@ final class ClusterView {
             return !routes.isEmpty();
         });
         return routes;
+    }
+
+    List<Topic> topics() {
+        List<Topic> topics = new ArrayList<>();
+        await("the topics", ASK_PATIENCE, () -> topics.addAll(client.topics().list()));
+        return topics;
     }
 
     void scrub(int node) {

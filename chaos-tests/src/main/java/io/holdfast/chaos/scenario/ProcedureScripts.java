@@ -9,6 +9,8 @@ final class ProcedureScripts {
     /** Longer than producers retry. The retry of a lost record would give its value a second offset. */
     private static final int OUTAGE_SECONDS = 12;
 
+    private static final int MEASUREMENTS_BETWEEN_FAULTS = 6;
+
     private ProcedureScripts() {}
 
     /** The clients end with the old cluster. The new one has the same addresses, and gets the final reads. */
@@ -29,6 +31,35 @@ final class ProcedureScripts {
         run.forAllWorkloads(workload -> workload.rollBack(Rollback.RESTORE));
         run.startAndAwaitReady(run.nodes());
         operator.run("backup", "restore", operator.backupFolder());
+    }
+
+    /** One node runs all the time, because a restart would hide its leaks. */
+    static void life(Run run) throws Exception {
+        int steady = run.anyNode();
+        UsageMeter usage = run.usageMeter(steady);
+        for (int round = 0; run.goesOn() || round < 2; round++) {
+            int other = run.others(steady).get(run.random().nextInt(2));
+            switch (round % 4) {
+                case 1 -> {
+                    run.loseDisk(other);
+                    run.startAndAwaitReady(List.of(other));
+                }
+                case 3 -> run.operator().run("backup", "create", run.operator().backupFolder());
+                default -> {
+                    run.kill(other);
+                    run.calm(1, 10);
+                    run.startAndAwaitReady(List.of(other));
+                }
+            }
+            run.awaitProgress(Scenarios.PROGRESS);
+            usage.measure();
+            for (int i = 0; i < MEASUREMENTS_BETWEEN_FAULTS && run.goesOn(); i++) {
+                run.calm(20, 40);
+                usage.measure();
+            }
+        }
+        backUpAndRestore(run);
+        usage.checkLevelledOff();
     }
 
     private static void keepBacklog(Run run) throws InterruptedException {

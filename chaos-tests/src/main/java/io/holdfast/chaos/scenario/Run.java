@@ -42,6 +42,7 @@ public final class Run {
     private final FaultLog log;
     private final Operator operator;
     private final Duration length;
+    private final Path folder;
     private long endNanos;
     private final Set<Integer> down = new TreeSet<>();
     private final Set<Integer> paused = new TreeSet<>();
@@ -76,6 +77,7 @@ public final class Run {
         this.log = new FaultLog(workloads, beganNanos);
         this.operator = new Operator(environment, log, folder);
         this.length = length;
+        this.folder = folder;
     }
 
     /** Starts the time for faults. The workloads run. */
@@ -90,6 +92,10 @@ public final class Run {
 
     public Random random() {
         return random;
+    }
+
+    UsageMeter usageMeter(int node) throws IOException {
+        return new UsageMeter(environment, cluster, node, folder);
     }
 
     Operator operator() {

@@ -53,6 +53,11 @@ public record Scenario(
         return new Scenario(name, about, Set.of(needs), false, false, NODES, 0, SMALL_LOGS, List.of(), faults);
     }
 
+    /** Then the load is moderate, because a backlog would look like a leak, and the nodes have the JVM options of production. */
+    public boolean measuresUsage() {
+        return needs.contains(Ability.USAGE);
+    }
+
     Scenario smoke() {
         return new Scenario(name, about, needs, true, isSecured, nodes, smallDiskMebibytes, yaml, more, faults);
     }

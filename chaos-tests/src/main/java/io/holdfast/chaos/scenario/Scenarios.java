@@ -10,6 +10,7 @@ import static io.holdfast.chaos.environment.Ability.SMALL_DISK;
 import static io.holdfast.chaos.environment.Ability.SYNCS;
 
 import com.google.common.collect.ObjectArrays;
+import io.holdfast.chaos.environment.Ability;
 import io.holdfast.chaos.environment.Wire;
 import io.holdfast.chaos.workload.AmqpWorkload;
 import io.holdfast.chaos.workload.JmsWorkload;
@@ -72,7 +73,7 @@ public final class Scenarios {
                     .with(KafkaWorkload::withPassword, AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new),
             Scenario.of(
                     "kill-fast",
-                    "kill -9 of a random node every one to three seconds, also while it starts",
+                    "series of kill -9: a random node every one to three seconds, also while it starts",
                     ProcessScripts::killsWhileStarting,
                     PROCESSES),
             Scenario.of(
@@ -311,6 +312,15 @@ public final class Scenarios {
                             run -> ProcedureScripts.loseMajority(run, true),
                             FILES)
                     .with(ALL_PROTOCOLS),
+            Scenario.of(
+                            "life",
+                            "a secured cluster with all protocols: kills, replaced disks, backups and a restore; resources must level off",
+                            ProcedureScripts::life,
+                            PROCESSES,
+                            FILES,
+                            Ability.USAGE)
+                    .secured()
+                    .with(ObjectArrays.concat(ALL_PROTOCOLS, LogWorkload.of(LogShape.TRIMMED))),
             Scenario.of(
                             "mix",
                             "random kills, pauses, cuts, bad connections, losses of power and slow disks, several at a time",

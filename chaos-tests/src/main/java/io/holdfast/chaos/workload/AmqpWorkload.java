@@ -219,6 +219,11 @@ public final class AmqpWorkload extends Workload {
             this.queue = queue;
         }
 
+        @Override
+        public boolean isBehind() {
+            return !arrived.isEmpty();
+        }
+
         boolean isSilent() {
             return System.nanoTime() - heardNanos > SILENCE.toNanos();
         }

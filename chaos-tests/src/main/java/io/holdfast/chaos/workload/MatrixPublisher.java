@@ -9,7 +9,7 @@ import java.util.Random;
  */
 final class MatrixPublisher implements Workload.Step {
     private static final int MESSAGES_PER_CONNECTION = 20;
-    private static final int PAUSE_MS_MAX = 2_000;
+    private static final long PAUSE_MS_MAX = Math.max(2_000, 3 * Workload.REST_MS);
     private static final int SUBJECTS_PER_PREFIX = 8;
 
     final String name;
@@ -47,7 +47,7 @@ final class MatrixPublisher implements Workload.Step {
                 node -> connector.connect(node, sender -> {
                     for (int sent = 0; sent < MESSAGES_PER_CONNECTION && !workload.isStopping(); sent++) {
                         send(sender, node, random);
-                        Workload.pause(random.nextInt(PAUSE_MS_MAX));
+                        Workload.pause(random.nextLong(PAUSE_MS_MAX));
                     }
                 }));
     }
