@@ -34,10 +34,12 @@ record Release(int level, Path jars) {
             Process build = new ProcessBuilder(
                             "sh",
                             "-c",
-                            "git archive \"$1\" | tar -x -C \"$2\" && \"$2/holdfast\" --version",
+                            "git archive \"$1\" | tar -x -C \"$2\" && cd \"$2\""
+                                    + " && ./mvnw -q \"-Dlauncher=$3\" -pl cli -am process-classes && touch \"$3/built\"",
                             "sh",
                             commit,
-                            source.toString())
+                            source.toString(),
+                            jars.toString())
                     .directory(new File(".."))
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import com.google.common.net.HostAndPort;
 import io.holdfast.chaos.LogChecker;
 import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.environment.ProcessEnvironment;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.client.Engine;
@@ -63,47 +65,61 @@ class UpgradeIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
+    private final ProtocolClients protocols = new ProtocolClients();
+    private ProcessEnvironment environment;
     private LocalCluster cluster;
     private HoldfastClient client;
     private ReleasedClients load;
     private KafkaProducer<String, String> kafka;
     private final List<String> steps = new ArrayList<>();
 
-    static Stream<Arguments> otherUpgrades() {
-        return Stream.concat(
-                IntStream.range(1, Release.latestLevel()).mapToObj(level -> Arguments.of(level, "ratis")),
-                IntStream.rangeClosed(1, Release.latestLevel()).mapToObj(level -> Arguments.of(level, "shared")));
+    static Stream<Arguments> allUpgrades() {
+        return IntStream.rangeClosed(1, Release.latestLevel())
+                .boxed()
+                .flatMap(level -> Stream.of(Arguments.of(level, "ratis"), Arguments.of(level, "shared")));
     }
 
     @Test
     void shouldLoseNothingAndKeepTheWayBackToTheLatestRelease() throws Exception {
-        upgradeUnderLoad(Release.build(Release.latestLevel()), "ratis");
+        upgradeUnderLoad(Release.build(Release.latestLevel()), "ratis", false);
     }
 
     @ParameterizedTest
-    @MethodSource("otherUpgrades")
+    @MethodSource("allUpgrades")
     @Tag("slow")
-    void shouldLoseNothingAndKeepTheWayBackWithEachReleaseAndEngine(int level, String engine) throws Exception {
-        upgradeUnderLoad(Release.build(level), engine);
+    void shouldLoseNothingAndKeepTheWayBackWithEachReleaseEngineAndProtocol(int level, String engine) throws Exception {
+        upgradeUnderLoad(Release.build(level), engine, true);
     }
 
-    private void upgradeUnderLoad(Release release, String engine) throws Exception {
-        cluster = LocalCluster.createOnFreePorts(folder, 3, List.of("partitions:", "  engine: " + engine));
-        cluster.setMoreJvmOptions(List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:+UseSerialGC"));
-        cluster.nodes().forEach(node -> node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092")));
-        cluster.setClassPath(release.classPath());
+    private void upgradeUnderLoad(Release release, String engine, boolean hasAllProtocols) throws Exception {
+        environment = ProcessEnvironment.layOut(
+                folder,
+                3,
+                List.of("partitions:", "  engine: " + engine),
+                List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:+UseSerialGC"),
+                release.classPath(),
+                0);
+        cluster = environment.cluster();
+        cluster.nodes()
+                .forEach(node ->
+                        node.setLauncher(List.of(), ports(node.id(), hasAllProtocols && release.level() >= 2)));
         String addresses = String.join(",", cluster.addresses());
         try {
             cluster.start(PATIENCE);
             client = HoldfastClient.connect(addresses);
             client.topics().create("numbers", PARTITIONS, 3);
             client.topics().create("steps", PARTITIONS, 3);
-            try (ReleasedClients clients = new ReleasedClients(release, folder, addresses, "numbers");
+            try (protocols;
+                    ReleasedClients clients = new ReleasedClients(release, folder, addresses, "numbers");
                     KafkaProducer<String, String> producer =
                             new KafkaProducer<>(kafkaSettings(), new StringSerializer(), new StringSerializer())) {
                 load = clients;
                 kafka = producer;
+                if (hasAllProtocols) {
+                    protocols.start(release, environment, folder);
+                }
                 upgradeAndReturn(release);
+                protocols.finishAndCheck();
                 assertOnEachNode("numbers", load.finish());
                 assertOnEachNode("steps", steps);
             }
@@ -114,6 +130,22 @@ class UpgradeIT {
             }
             cluster.kill();
         }
+    }
+
+    /** A released version refuses the ports of later protocols. */
+    private Map<String, String> ports(int node, boolean ofLevel2) {
+        Map<String, String> addresses = new TreeMap<>(Map.of("KAFKA", environment.kafkaAddress(node)));
+        if (ofLevel2) {
+            addresses.put("AMQP", environment.amqpAddress(node));
+            addresses.put("MQTT", environment.mqttAddress(node));
+            addresses.put("NATS", environment.natsAddress(node));
+            addresses.put("STOMP", environment.stompAddress(node));
+        }
+        Map<String, String> ports = new TreeMap<>();
+        addresses.forEach((name, address) -> ports.put(
+                "HOLDFAST_LISTEN_" + name + "_PORT",
+                Integer.toString(HostAndPort.fromString(address).getPort())));
+        return ports;
     }
 
     private void upgradeAndReturn(Release release) throws Exception {
@@ -215,6 +247,7 @@ class UpgradeIT {
             steps.add(value);
         }
         load.awaitAllReceived();
+        protocols.awaitProgress();
     }
 
     /** Makes requests that work at each level, and store more at level 2. Returns the leader epoch that a commit has stored. */
@@ -238,7 +271,9 @@ class UpgradeIT {
     private Map<String, Object> kafkaSettings() {
         return Map.of(
                 "bootstrap.servers",
-                cluster.nodes().stream().map(node -> node.host() + ":9092").collect(Collectors.joining(",")));
+                cluster.nodes().stream()
+                        .map(node -> environment.kafkaAddress(node.id()))
+                        .collect(Collectors.joining(",")));
     }
 
     private void assertOnEachNode(String topic, List<String> values) {
