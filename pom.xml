@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
   <artifactId>holdfast-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Holdfast</name>
   <description>One topic that is a replicated log, a work queue and pub/sub at once.</description>
@@ -64,6 +64,8 @@
     <!-- The compiler's arguments for Error Prone, which doubles its time. The profiles ci, lint and lint-new set them. -->
     <errorprone.main></errorprone.main>
     <errorprone.tests></errorprone.tests>
+    <!-- False in the modules of the Java client, for which the profile release makes jars of sources and Javadoc. -->
+    <release.skip>true</release.skip>
     <!-- Failsafe has a property of its own. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -469,6 +471,28 @@
             </parameter>
           </configuration>
           <executions><execution><phase>verify</phase><goals><goal>cmp</goal></goals></execution></executions>
+        </plugin>
+      </plugins></build>
+    </profile>
+    <!-- For deploy/build-release.sh. -->
+    <profile>
+      <id>release</id>
+      <build><plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+          <configuration><skipSource>${release.skip}</skipSource></configuration>
+          <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
+          <configuration>
+            <skip>${release.skip}</skip>
+            <doclint>reference</doclint>
+            <detectJavaApiLink>false</detectJavaApiLink>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+          </configuration>
+          <executions><execution><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
       </plugins></build>
     </profile>

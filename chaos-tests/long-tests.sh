@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka fuzz docker long-forms soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka fuzz docker packages long-forms life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -48,6 +48,10 @@ describe() {
     docker)
       about="the image, with the test library"
       need "a Docker engine" command -v docker ;;
+    packages)
+      about="the files of a release, with the quickstart"
+      need "Debian's dpkg" command -v dpkg-deb ;;
+    life) about="the chaos scenario life for an hour" ;;
     long-forms) about="all tests, with the profile slow" ;;
     soak-*) about="each chaos scenario for 5 minutes" ;;
   esac
@@ -75,6 +79,8 @@ execute() {
     docker)
       deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \
         -Dtest=HoldfastContainerTest -Dsurefire.failIfNoSpecifiedTests=false ;;
+    packages) deploy/build-release.sh && deploy/try-release.sh ;;
+    life) scenario ratis life 60 "$results" ;;
     long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
     soak-*) soak "${1#soak-}" ;;
   esac
@@ -93,17 +99,21 @@ soak() {
   scenarios=$(./holdfast chaos list | sed -n 's/^\([a-z][^ ]*\) .*/\1/p')
   [ -n "$scenarios" ] || return 1
   status=0
-  for scenario in $scenarios; do
-    outcome=$results/soak-$1/$scenario.txt
-    if ! grep -qs "^$scenario  *passed " "$outcome"; then
-      mkdir -p "$results/soak-$1"
-      HOLDFAST_PARTITIONS_ENGINE=$1 ./holdfast chaos run --scenario "$scenario" --minutes 5 \
-        --out "$(mktemp -d "$results/soak-$1/$scenario-XXXXXX")" > "$outcome"
-      cat "$outcome"
-      grep -q "^$scenario  *passed " "$outcome" || grep "^$scenario  *skipped " "$outcome" >> "$skipped" || status=1
-    fi
+  for name in $scenarios; do
+    scenario "$1" "$name" 5 "$results/soak-$1" || status=1
   done
   return $status
+}
+
+# scenario ENGINE NAME MINUTES FOLDER
+scenario() {
+  outcome=$4/$2.txt
+  if ! grep -qs "^$2  *passed " "$outcome"; then
+    mkdir -p "$4"
+    HOLDFAST_PARTITIONS_ENGINE=$1 ./holdfast chaos run --scenario "$2" --minutes "$3" --out "$(mktemp -d "$4/$2-XXXXXX")" > "$outcome"
+    cat "$outcome"
+    grep -q "^$2  *passed " "$outcome" || grep "^$2  *skipped " "$outcome" >> "$skipped"
+  fi
 }
 
 result() {

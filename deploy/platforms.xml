@@ -26,6 +26,10 @@
       <java classname="PlatformJars.java" dir="${basedir}" fork="true" failonerror="true">
         <arg value="${home}/lib"/><arg value="@{natives}"/>
       </java>
+      <java classname="Notices.java" dir="${basedir}" fork="true" failonerror="true">
+        <arg value="${home}/lib"/><arg value="${project.build.directory}/licences/THIRD-PARTY.txt"/>
+        <arg value="${home}/THIRD-PARTY-NOTICES.txt"/>
+      </java>
       <copy todir="${home}">
         <fileset dir="${basedir}/.." includes="holdfast"/>
         <fileset dir="${basedir}" includes="make-class-archive.sh,holdfast.yaml"/>
@@ -77,15 +81,4 @@
   <condition property="this.platform" value="macos-aarch64"><os family="mac" arch="aarch64"/></condition>
   <property name="this.platform" value="any"/>
   <target name="this"><antcall target="${this.platform}" inheritRefs="true"/></target>
-
-  <target name="try" description="Unpacks the archive of this platform, and runs its quickstart.">
-    <property name="unpacked" value="${project.build.directory}/unpacked"/>
-    <delete dir="${unpacked}"/>
-    <mkdir dir="${unpacked}"/>
-    <exec executable="tar" dir="${unpacked}" failonerror="true">
-      <arg value="-xzf"/><arg value="../holdfast-${project.version}-${this.platform}.tar.gz"/><arg value="--strip-components=1"/>
-    </exec>
-    <exec executable="${unpacked}/holdfast" dir="${unpacked}" failonerror="true" timeout="600000"><arg value="quickstart"/></exec>
-    <delete dir="${unpacked}"/>
-  </target>
 </project>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.2.0</version></parent>
   <artifactId>holdfast-deploy</artifactId>
   <packaging>pom</packaging>
   <name>Holdfast deploy</name>
@@ -17,6 +17,20 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.7.1</version>
+        <executions><execution>
+          <phase>prepare-package</phase><goals><goal>add-third-party</goal></goals>
+          <configuration>
+            <acceptPomPackaging>true</acceptPomPackaging>
+            <force>true</force>
+            <encoding>UTF-8</encoding>
+            <excludedScopes>test</excludedScopes>
+            <excludedGroups>io\.holdfast</excludedGroups>
+            <outputDirectory>${project.build.directory}/licences</outputDirectory>
+          </configuration>
+        </execution></executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -31,21 +45,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>slow</id>
-      <build><plugins>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-          <executions><execution>
-            <id>try</id><phase>verify</phase><goals><goal>run</goal></goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <target><ant antfile="${project.basedir}/platforms.xml" target="try"/></target>
-            </configuration>
-          </execution></executions>
-        </plugin>
-      </plugins></build>
-    </profile>
     <profile>
       <id>platforms</id>
       <properties><platforms>all</platforms></properties>

@@ -1,12 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.2.0</version></parent>
   <artifactId>holdfast-proto</artifactId>
   <name>Holdfast proto</name>
   <description>The public API holdfast.v1 and the replicated commands holdfast.internal.v1.</description>
 
   <properties>
+    <release.skip>false</release.skip>
     <buf.version>1.61.0</buf.version>
     <!-- Platforms that the profiles below do not name build without these checks. -->
     <buf.skip>true</buf.skip>
