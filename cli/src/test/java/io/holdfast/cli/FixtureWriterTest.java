@@ -106,8 +106,17 @@ class FixtureWriterTest {
         writeTopics("selections", (client, topic) -> new StoredSelections(client).write(topic));
     }
 
-    private void writeTopics(String name, BiConsumer<HoldfastClient, String> writer) throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve(name), 1, List.of());
+    @Test
+    void writeRetainedShards() throws Exception {
+        writeTopics(
+                "retained",
+                (client, prefix) -> new StoredRetainedShards(client).write(prefix),
+                StoredRetainedShards.SETTING);
+    }
+
+    private void writeTopics(String name, BiConsumer<HoldfastClient, String> writer, String... settings)
+            throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve(name), 1, List.of(settings));
         cluster.setClassPath(classPath);
         LocalNode node = cluster.node(1);
         try {

@@ -174,6 +174,18 @@ class FixturesTest {
         openAndRestore("selections", (client, topic) -> new StoredSelections(client).assertKept(topic));
     }
 
+    @Test
+    void shouldOpenShardsOfRetainedMessagesAndRestoreTheirBackup() throws Exception {
+        try (Node node = OneNode.start(unzip(3, "ratis-retained"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredRetainedShards shards = new StoredRetainedShards(client);
+            List.of("checkpoint", "log").forEach(shards::assertKept);
+            assertThat(client.retained().delete(">")).isEqualTo(40);
+            CommandRun.output("backup", "restore", unzip(3, "retained-backup").toString(), "-a", node.address());
+            List.of("checkpoint", "log").forEach(shards::assertKept);
+        }
+    }
+
     private void openAndRestore(String name, BiConsumer<HoldfastClient, String> check) throws Exception {
         List<String> topics = List.of("checkpoint", "log");
         try (Node node = OneNode.start(unzip(3, "ratis-" + name), host, "partitions.engine=ratis");
