@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -111,7 +112,8 @@ public interface Environment extends AutoCloseable {
 
     boolean isRunning(int node);
 
-    default ProcessUsage usage(int node) throws IOException {
+    /** @param isCounted chooses among the open files */
+    default ProcessUsage usage(int node, Predicate<Path> isCounted) throws IOException {
         throw new UnsupportedOperationException(Ability.USAGE.words());
     }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,9 +169,9 @@ public final class ProcessEnvironment implements Environment {
     }
 
     @Override
-    public ProcessUsage usage(int node) throws IOException {
+    public ProcessUsage usage(int node, Predicate<Path> isCounted) throws IOException {
         return ProcessUsage.of(
-                cluster.node(node).pid(), cluster.node(node).folder().resolve("heap.txt"));
+                cluster.node(node).pid(), cluster.node(node).folder().resolve("heap.txt"), isCounted);
     }
 
     @Override

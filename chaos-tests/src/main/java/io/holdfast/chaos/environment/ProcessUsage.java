@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ public record ProcessUsage(long heapBytes, long threads, long openFiles) {
     }
 
     /** @param histograms a file that gets the largest classes of the heap at its end */
-    static ProcessUsage of(long pid, Path histograms) throws IOException {
+    static ProcessUsage of(long pid, Path histograms, Predicate<Path> isCounted) throws IOException {
         String histogram = Commands.run(JCMD.toString(), Long.toString(pid), "GC.class_histogram");
         Matcher total = TOTAL.matcher(histogram);
         if (!total.find()) {
@@ -35,12 +36,23 @@ public record ProcessUsage(long heapBytes, long threads, long openFiles) {
                 histogram.lines().limit(CLASSES_KEPT).toList(),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
-        return new ProcessUsage(Long.parseLong(total.group(1)), count(pid, "task"), count(pid, "fd"));
+        return new ProcessUsage(
+                Long.parseLong(total.group(1)),
+                count(pid, "task", thread -> true),
+                count(pid, "fd", link -> pointsTo(link, isCounted)));
     }
 
-    private static long count(long pid, String folder) throws IOException {
+    private static long count(long pid, String folder, Predicate<Path> which) throws IOException {
         try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(pid), folder))) {
-            return entries.count();
+            return entries.filter(which).count();
+        }
+    }
+
+    private static boolean pointsTo(Path link, Predicate<Path> target) {
+        try {
+            return target.test(Files.readSymbolicLink(link));
+        } catch (IOException closedMeanwhile) {
+            return false;
         }
     }
 }

@@ -35,6 +35,8 @@ final class ProcedureScripts {
 
     /** One node runs all the time, because a restart would hide its leaks. */
     static void life(Run run) throws Exception {
+        // With its default retention, this topic would grow for days.
+        run.operator().run("topic", "update", "holdfast-mqtt", "--retain-bytes", "1MiB");
         int steady = run.anyNode();
         UsageMeter usage = run.usageMeter(steady);
         for (int round = 0; run.goesOn() || round < 2; round++) {

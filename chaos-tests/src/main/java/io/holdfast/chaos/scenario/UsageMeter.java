@@ -11,9 +11,13 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Measures the resources of one node. Its disk use leaves out the logs of topics that keep all records, because they must grow. */
+/**
+ * Measures the resources of one node. It leaves out the files that grow by design: the logs of topics that keep all records, the index
+ * of their subjects, and RocksDB's write-ahead log, which fills up to its limit and begins again.
+ */
 final class UsageMeter {
     private final Environment environment;
     private final ClusterView cluster;
@@ -29,21 +33,22 @@ final class UsageMeter {
     }
 
     void measure() throws IOException {
-        Path data = environment.dataDirectory(node);
-        Set<File> leftOut = new HashSet<>(Set.of(data.resolve("native").toFile()));
+        Path data = environment.dataDirectory(node).toRealPath();
+        // The size of the native library would hide growth.
+        Set<Path> leftOut = new HashSet<>(Set.of(data.resolve("native"), data.resolve("subjects")));
         for (Topic topic : cluster.topics()) {
             for (int partition = 0;
                     keepsAll(topic.config()) && partition < topic.config().partitions();
                     partition++) {
-                leftOut.add(data.resolve("partitions")
-                        .resolve(topic.id() + "-" + partition)
-                        .toFile());
+                leftOut.add(data.resolve("partitions").resolve(topic.id() + "-" + partition));
             }
         }
+        Predicate<Path> isCounted = file ->
+                leftOut.stream().noneMatch(file::startsWith) && !file.toString().endsWith(".log");
         log.add(
                 Duration.ofNanos(System.nanoTime() - beganNanos),
-                environment.usage(node),
-                bytes(data.toFile(), leftOut));
+                environment.usage(node, isCounted),
+                bytes(data.toFile(), isCounted));
     }
 
     private static boolean keepsAll(TopicConfig config) {
@@ -54,11 +59,13 @@ final class UsageMeter {
     }
 
     /** A file that the node deletes meanwhile counts as empty. */
-    private static long bytes(File file, Set<File> leftOut) {
-        File[] children = file.listFiles(child -> !leftOut.contains(child));
+    private static long bytes(File file, Predicate<Path> isCounted) {
+        File[] children = file.listFiles(child -> isCounted.test(child.toPath()));
         return children == null
                 ? file.length()
-                : Stream.of(children).mapToLong(child -> bytes(child, leftOut)).sum();
+                : Stream.of(children)
+                        .mapToLong(child -> bytes(child, isCounted))
+                        .sum();
     }
 
     void checkLevelledOff() {
