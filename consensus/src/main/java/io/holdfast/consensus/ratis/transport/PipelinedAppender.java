@@ -392,7 +392,14 @@ final class PipelinedAppender extends LogAppenderBase {
             LOG.info("{}: the follower needs entry {} next", this, reply.getNextIndex());
             startOver();
             if (reply.getNextIndex() <= Math.min(sent.previousIndex, sent.matchIndex)) {
-                LOG.warn("{}: the follower has lost confirmed entries, as with an older copy of its disk", this);
+                // A follower that has just replaced its log by a checkpoint lacks the entry too, but has committed it.
+                if (reply.getFollowerCommit() < sent.matchIndex) {
+                    LOG.warn(
+                            "{}: the follower has lost confirmed entries, as with an older copy of its disk: {} to {}",
+                            this,
+                            reply.getNextIndex(),
+                            sent.matchIndex);
+                }
                 getFollower().setSnapshotIndex(RaftLog.INVALID_LOG_INDEX); // the only way to lower the match index
             }
             getFollower().setNextIndex(getNextIndexForInconsistency(sent.firstIndex, reply.getNextIndex()));
