@@ -61,6 +61,8 @@ final class Operator {
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        // A context of the user would send the command to another cluster.
+        builder.environment().keySet().removeIf(name -> name.startsWith("HOLDFAST_"));
         builder.environment()
                 .put(
                         "HOLDFAST_ADDRESS",
