@@ -297,6 +297,28 @@ class DurableDestinationsIT {
     }
 
     @Test
+    void shouldKeepAHomeByNameWhileAFullQueueLacksItsRecords() throws Exception {
+        client.topics().create("memos", 1, 3);
+        bind("tray", "memos", ROOM_FOR_ONE);
+        try (Device device = device("typist")) {
+            device.publish(2, "memos=0", "memos=1");
+        }
+        int leader = cluster.leaderOf(client, "memos", 0);
+        await(
+                "both records",
+                PATIENCE,
+                () -> client.topics().offsets("memos", Position.latest()).equals(List.of(2L)));
+
+        assertThatThrownBy(() -> TopicServiceGrpc.newBlockingStub(cluster.channel(leader))
+                        .deleteTopic(
+                                DeleteTopicRequest.newBuilder().setName("memos").build()))
+                .hasMessageContaining("bound queues");
+
+        assertThat(List.of(next("tray"), next("tray"))).containsExactly("memos=0", "memos=1");
+        client.topics().delete("memos");
+    }
+
+    @Test
     void shouldKeepRecordsForAFullQueueThroughRetentionAndANewLeader() throws Exception {
         client.topics()
                 .create(

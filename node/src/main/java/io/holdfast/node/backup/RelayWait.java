@@ -1,6 +1,9 @@
 package io.holdfast.node.backup;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Retry;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
@@ -18,6 +21,8 @@ import io.holdfast.v1.PartitionCut;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Keeps a topic from being deleted before its records have reached the queues that are bound to their subjects. Any thread. */
@@ -51,8 +56,21 @@ public final class RelayWait {
                         node.executor());
     }
 
-    private static boolean isRelayed(TopicRow topic) {
-        return SubjectHomes.storesSubjects(topic) && !Mirrors.isReadOnly(topic);
+    private boolean isRelayed(TopicRow topic) {
+        return (SubjectHomes.storesSubjects(topic) || isRelayedByName(topic)) && !Mirrors.isReadOnly(topic);
+    }
+
+    /**
+     * Any topic can be the home of its name, and asking the leaders would activate all its partitions. So only open local replicas tell. A
+     * topic whose subjects were removed gives its records up.
+     */
+    private boolean isRelayedByName(TopicRow topic) {
+        return topic.getEndedClaimsCount() == 0
+                && IntStream.range(0, topic.getAssignmentsCount())
+                        .mapToObj(partition -> node.state().replica(MetadataImage.group(topic, partition)))
+                        .anyMatch(replica -> replica != null
+                                && node.state().openReplicas().contains(replica)
+                                && replica.relay().isActive());
     }
 
     private static boolean hasBindings(MetadataImage image) {
@@ -64,32 +82,35 @@ public final class RelayWait {
 
     private CompletableFuture<Void> await(TopicRow topic, Duration patience) {
         RequestContext own = node.ownRequest().withDeadline(patience);
-        return EachPartition.run(Stream.of(topic), node.executor(), partition -> passed(own, partition, Long.MAX_VALUE))
+        return EachPartition.run(Stream.of(topic), node.executor(), partition -> passed(own, partition))
                 .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionally(failure -> {
                     throw Refusal.later(
                             ErrorReason.ERROR_REASON_UNAVAILABLE,
-                            "try again when its partitions have leaders and the queues have room, or remove its subjects to give the records up: topic '"
+                            "try again when its partitions have leaders and the queues have room or are unbound, or remove its subjects to give the records up: topic '"
                                     + topic.getName() + "' may have records for bound queues",
                             Duration.ofSeconds(1));
                 });
     }
 
     /** Asks until the deadline. The first answer fixes the end, so later records do not prolong the wait. */
-    private CompletableFuture<Void> passed(RequestContext context, GroupId partition, long until) {
+    private CompletableFuture<Void> passed(RequestContext context, GroupId partition) {
         CutEndRequest request = CutEndRequest.newBuilder()
                 .setTopicId(partition.topicId())
                 .setPartition(partition.partition())
                 .build();
-        return cuts.end(context, request).thenCompose(answer -> {
-            PartitionCut cut = answer.getPartition();
-            long end = Math.min(until, cut.getEndOffset());
-            if (cut.getUnrelayedCount() == 0 || cut.getUnrelayed(0) >= end) {
-                return CompletableFuture.completedFuture(null);
-            }
-            CompletableFuture<Void> later = new CompletableFuture<>();
-            node.timer().schedule(() -> later.complete(null), POLL.toNanos(), TimeUnit.NANOSECONDS);
-            return later.thenComposeAsync(ok -> passed(context, partition, end), node.executor());
-        });
+        AtomicLong end = new AtomicLong(Long.MAX_VALUE);
+        Refusal behind = Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "wait: the relay is behind");
+        return Retry.every(POLL, Timer.of(node.timer(), node.executor()))
+                .within(context.left())
+                .run(
+                        () -> cuts.end(context, request).thenAccept(answer -> {
+                            PartitionCut cut = answer.getPartition();
+                            long until = end.accumulateAndGet(cut.getEndOffset(), Math::min);
+                            if (cut.getUnrelayedCount() > 0 && cut.getUnrelayed(0) < until) {
+                                throw behind;
+                            }
+                        }),
+                        failure -> behind.equals(FutureFailures.of(failure)));
     }
 }
