@@ -84,6 +84,20 @@ class TenantMessagingIT extends TenantConnections {
     }
 
     @Test
+    void shouldBindNoQueueForASubscriberWhoMayNotConsume() throws Exception {
+        client.security().createUser("half", PASSWORD, List.of());
+        for (String permission : List.of(
+                "create --queue inbox", "publish --queue inbox", "consume --exchange amq.topic --subject half.>")) {
+            administer("holdfast permission grant half " + permission);
+        }
+
+        assertDenied(stomp("half", "/"), "SUBSCRIBE", "id:1", "destination:/topic/half.a", "x-queue-name:inbox");
+
+        assertThat(client.exchanges().bindings("/"))
+                .noneMatch(binding -> binding.key().equals("half.a"));
+    }
+
+    @Test
     void shouldKeepTheNamesAndSessionsOfMqttApart() throws Exception {
         MqttDialogue bank =
                 mqtt(BANK, "till").send("82 0001 [ ] '$share/g/bank/m/# 00").expect("90 0001 [ ] 00");

@@ -33,6 +33,9 @@ public interface BrokerChannel {
 
     CompletableFuture<Optional<GetResult>> get(String queue);
 
+    /** Fails unless the queue exists, and the user may take its messages. */
+    CompletableFuture<?> checkMayConsume(String queue);
+
     /** Fails like {@link #browse}, and reads nothing. */
     CompletableFuture<?> checkMayBrowse(String queue);
 

@@ -136,6 +136,10 @@ final class ChannelConsumers implements OpenCall {
                         .map(message -> new GetResult(message, got.remaining(), got.isCounted())));
     }
 
+    CompletableFuture<?> checkMayConsume(String queue) {
+        return find(contexts.get(), queue);
+    }
+
     CompletableFuture<?> checkMayBrowse(String queue) {
         return findToBrowse(contexts.get(), queue);
     }

@@ -106,6 +106,11 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
+    public CompletableFuture<?> checkMayConsume(String queue) {
+        return consumers.checkMayConsume(queue);
+    }
+
+    @Override
     public CompletableFuture<?> checkMayBrowse(String queue) {
         return consumers.checkMayBrowse(queue);
     }

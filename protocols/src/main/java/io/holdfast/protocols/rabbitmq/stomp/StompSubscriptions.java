@@ -6,6 +6,7 @@ import io.holdfast.node.message.MessageSelector;
 import io.holdfast.protocols.rabbitmq.stomp.StompDestination.Kind;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.QueueDeclaration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -75,11 +76,16 @@ final class StompSubscriptions {
         };
     }
 
+    /** A queue that outlasts the connection would fill, so it is not bound for a user who may not consume it. */
     private CompletableFuture<String> boundQueue(
             StompFrame frame, StompDestination destination, MessageSelector selector) {
+        QueueDeclaration declaration = QueueHeaders.ofSubscription(frame, destination, clientId);
         return context.declarations()
-                .declareQueue(QueueHeaders.ofSubscription(frame, destination, clientId))
+                .declareQueue(declaration)
                 .thenApply(Declared::name)
+                .thenCompose(queue -> declaration.getExclusive()
+                        ? CompletableFuture.completedFuture(queue)
+                        : context.channel().checkMayConsume(queue).thenApply(ok -> queue))
                 .thenComposeAsync(
                         queue ->
                                 bind(selector.addTo(destination.binding(queue))).thenApply(bound -> queue),

@@ -116,6 +116,11 @@ public final class ScriptedBroker {
         }
 
         @Override
+        public CompletableFuture<?> checkMayConsume(String queue) {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
         public CompletableFuture<?> checkMayBrowse(String queue) {
             return CompletableFuture.completedFuture(null);
         }
