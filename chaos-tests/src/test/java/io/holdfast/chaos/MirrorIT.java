@@ -343,6 +343,10 @@ class MirrorIT {
     void shouldDemoteTheTopicsAfterAStreamThatHasDiverged(@TempDir Path folder) throws Exception {
         first.run(0, "topic create split-a --stream");
         first.client().topics().create("split-b", 1, 1);
+        first.run(0, "topic create split-c --stream");
+        first.send("split-c", "deleted only here");
+        copy("split-c");
+        first.client().streams().delete("split-c", 0);
         for (String topic : List.of("split-a", "split-b")) {
             copy(topic);
             first.send(topic, "lost");
@@ -351,7 +355,7 @@ class MirrorIT {
 
         assertThat(first.run(
                         0, "mirror demote split-* --save " + folder.resolve("saved") + " --from " + second.address()))
-                .contains("saved 2", "split-a cannot drop", "split-b can follow");
+                .contains("saved 2", "split-a cannot drop", "split-b can follow", "split-c cannot drop");
     }
 
     @Test

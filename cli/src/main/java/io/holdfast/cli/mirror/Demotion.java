@@ -119,7 +119,7 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
 
     private void discard(Lineage both) {
         if (both.needsWholeCopy()) {
-            Output.line("topic " + both.to().name() + " cannot drop these records alone. " + SourceCheck.COPY_AGAIN);
+            Output.line("topic " + both.to().name() + " cannot drop its own changes alone. " + SourceCheck.COPY_AGAIN);
             return;
         }
         for (int p : diverged(both)) {

@@ -50,7 +50,7 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
         }
         if (isSuccessor()) {
             if (needsWholeCopy()) {
-                return "the target has records that the source lacks, and cannot drop them alone. "
+                return "the target can have changes that the source lacks, and cannot drop them alone. "
                         + SourceCheck.COPY_AGAIN;
             }
             return IntStream.range(0, to.partitions().size()).anyMatch(p -> hasDiverged(target, p))
@@ -73,11 +73,14 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
                         .allMatch(one -> one.problem().isEmpty() && one.end() == one.highWatermark());
     }
 
-    /** In a compacted topic or a stream, the diverged records can have replaced earlier ones. In any topic, both sides can have used an offset. */
+    /**
+     * In a compacted topic or a stream, the diverged records can have replaced earlier ones. Deletions in a stream take no offset, so any
+     * forced promotion can have missed some. In any topic, both sides can have used an offset.
+     */
     boolean needsWholeCopy() {
-        boolean replacesRecords = to.keepTombstones() != null || to.status().topic().config().stream() != null;
-        long room = replacesRecords ? 0 : from.status().skip();
-        return to.partitions().size() > from.partitions().size()
+        long room = to.keepTombstones() != null ? 0 : from.status().skip();
+        return (to.status().topic().config().stream() != null && from.status().skip() > 0)
+                || to.partitions().size() > from.partitions().size()
                 || IntStream.range(0, to.partitions().size())
                         .anyMatch(p -> to.partitions().get(p).end()
                                 > from.partitions().get(p).promotedAt() + room);
