@@ -160,6 +160,10 @@ class PartitionRecoveryIT {
         backUp(0, backups.resolve("new"));
         backUp(0, backups.resolve("new"));
         backUp(1, backups.resolve("old")); // it has the lost records
+        CommandLineRun.run(
+                1, "backup", "create", backups.resolve("old").toString(), "--any-replica", "-a", cluster.address(1));
+        CommandLineRun.run(
+                0, "backup", "create", backups.resolve("new").toString(), "--any-replica", "-a", cluster.address(1));
     }
 
     private static void backUp(int exitCode, Path folder) {

@@ -88,12 +88,11 @@ final class AtomicCut implements CutSource {
             if (!log.problem().isEmpty()) {
                 throw new StaleCutException(partition + " does not answer: " + log.problem());
             }
-            for (int i = 0; i < log.skipped().size(); i += 2) {
-                copier.checkNoRecords(
-                        partition,
-                        Math.max(log.start(), log.skipped().get(i)),
-                        log.skipped().get(i + 1));
-            }
+            copier.checkNoRecords(
+                    partition,
+                    log.skipped().stream()
+                            .map(bound -> Math.max(log.start(), bound))
+                            .toList());
         }
     }
 

@@ -114,14 +114,38 @@ final class BatchCopier {
     }
 
     /**
-     * Fails if earlier backups have copied records at offsets that a recovery or a demotion has skipped since. The log ended among these
-     * offsets then, so only files that end there are read.
+     * Fails if earlier backups have copied records at offsets that a recovery or a demotion has skipped since. The log ended among these offsets
+     * then, so only files that end there are read.
+     *
+     * @param skipped the first offset of each range and the offset after it, in turn
      */
-    void checkNoRecords(TopicPartition partition, long from, long until) throws IOException {
+    void checkNoRecords(TopicPartition partition, List<Long> skipped) throws IOException {
+        if (skipped.isEmpty()) {
+            return;
+        }
         for (BatchFile file : folder.data(partition, null)) {
-            if (file.end() > from && file.end() <= until && file.hasRecordsFrom(from)) {
-                throw new IOException("use a new folder: this one has records of " + partition + " from offset " + from
-                        + " on, which the cluster has lost or discarded. A restore would bring them back");
+            for (int i = 0; i < skipped.size(); i += 2) {
+                long from = skipped.get(i);
+                if (file.end() > from && file.end() <= skipped.get(i + 1) && file.hasRecordsFrom(from)) {
+                    throw new IOException("use a new folder: this one has records of " + partition + " from offset "
+                            + from + " on, which the cluster has lost or discarded. A restore would bring them back");
+                }
+            }
+        }
+    }
+
+    /** Like {@link #checkNoRecords} for the last offset of an earlier backup, if the skipped ranges are unknown. */
+    void checkNotDropped(TopicPartition partition, long offset) throws IOException {
+        try {
+            StoredBatches read = client.backups().read(partition, offset, offset + 1, 1);
+            if (read.nextOffset() > offset
+                    && read.batches().stream()
+                            .allMatch(batch -> new RecordBatch(batch.bytes()).baseOffset() > offset)) {
+                checkNoRecords(partition, List.of(offset, offset + 1));
+            }
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.OFFSET_OUT_OF_RANGE) {
+                throw e;
             }
         }
     }

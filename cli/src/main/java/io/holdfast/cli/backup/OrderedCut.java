@@ -16,6 +16,7 @@ import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.Topic;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,12 +48,24 @@ final class OrderedCut implements CutSource {
 
     private final HoldfastClient client;
     private final BatchCopier copier;
+    private final Map<TopicPartition, Long> earlierEnds = new HashMap<>();
     private int cuts;
     private long endsNanos;
 
-    OrderedCut(HoldfastClient client, BatchCopier copier) {
+    /** @param earlier the backups in the folder */
+    OrderedCut(HoldfastClient client, BatchCopier copier, List<Snapshot> earlier) {
         this.client = client;
         this.copier = copier;
+        earlier.forEach(backup -> backup.topics().forEach(topic -> {
+            for (int p = 0; p < topic.partitions().size(); p++) {
+                earlierEnds.merge(topic.partition(p), topic.partitions().get(p).end(), Math::max);
+            }
+        }));
+    }
+
+    /** Where the partition ends in the earlier backups. */
+    long earlierEnd(TopicPartition partition) {
+        return earlierEnds.getOrDefault(partition, 0L);
     }
 
     @Override
@@ -155,6 +168,11 @@ final class OrderedCut implements CutSource {
         TopicPartition source = BatchCopier.partition(log.topic(), partition);
         try {
             awaitStable(source, cut.end());
+            long last = earlierEnd(source) - 1;
+            TopicConfig config = log.topic().config();
+            if (config.compaction() == null && config.stream() == null && last >= cut.start() && last < cut.end()) {
+                copier.checkNotDropped(source, last);
+            }
             return copyWithSuccessors(source, new Range(cut.start(), cut.end()), compactAfter(log.topic()));
         } catch (HoldfastException e) {
             if (!Deletions.explain(e)) {
