@@ -26,12 +26,10 @@ final class ClientExamination {
         this.findings = findings;
     }
 
-    /** Names the slowest member in a topic in which the nodes have found the group stalled. */
+    /** Names the slowest member in a topic in which a backlog of the group has stalled. */
     static void members(ConsumerGroupDescription group, List<GroupBacklogs.Backlog> backlogs, Findings findings) {
         backlogs.stream()
-                .filter(one -> !one.isQueue()
-                        && one.group().equals(group.group().name())
-                        && one.stalledFor().compareTo(STALLED) >= 0)
+                .filter(one -> one.stalledFor().compareTo(STALLED) >= 0)
                 .flatMap(backlog -> group.partitions().stream()
                         .filter(one -> one.lag() > 0 && one.partition().topic().equals(backlog.topic()))
                         .min(Comparator.comparingDouble(ConsumerGroupDescription.Partition::consumedPerSecond))

@@ -420,12 +420,15 @@ final class ClusterExamination {
     }
 
     private void consumerGroup(ConsumerGroup group, Set<String> readOnly, List<GroupBacklogs.Backlog> backlogs) {
+        Map<String, List<GroupBacklogs.Backlog>> byGroup = backlogs.stream()
+                .filter(one -> !one.isQueue())
+                .collect(Collectors.groupingBy(GroupBacklogs.Backlog::group));
         ConsumerGroupDescription described = client.consumerGroups().describe(group.name());
         long lag = described.partitions().stream()
                 .filter(one -> !readOnly.contains(one.partition().topic()))
                 .mapToLong(ConsumerGroupDescription.Partition::lag)
                 .sum();
-        ClientExamination.members(described, backlogs, findings);
+        ClientExamination.members(described, byGroup.getOrDefault(group.name(), List.of()), findings);
         if (described.members().isEmpty() && lag > 0) {
             findings.warning(
                     "consumer group " + group.name() + " has no members and is " + lag + " records behind",

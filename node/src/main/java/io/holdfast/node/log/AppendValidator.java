@@ -6,7 +6,6 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
-import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.BatchAppend.Redriven;
@@ -269,20 +268,11 @@ public final class AppendValidator {
         }
     }
 
-    private static void checkSessionRoom(
-            PartitionReplica replica, List<RecordBatch> parts, @Nullable Sequence sequence) {
+    private void checkSessionRoom(PartitionReplica replica, List<RecordBatch> parts, @Nullable Sequence sequence) {
         try {
             parts.forEach(replica.writes().limits()::checkSubjects);
         } catch (Refusal full) {
-            boolean isStored = sequence != null
-                    && sequence.getProducerId() != 0
-                    && replica.component(ReplicaProducers.class)
-                            .hasStored(
-                                    sequence.getProducerId(),
-                                    sequence.getEpoch(),
-                                    sequence.getFirstSequence(),
-                                    sum(parts, RecordBatch::recordCount));
-            if (!isStored) {
+            if (!replica.writes().isStored(appends(parts, sequence, Terms.NONE))) {
                 throw full;
             }
         }

@@ -59,7 +59,10 @@ public final class HomeSubjects {
             if (claim.getValue() > untilMs && claim.getKey().matches(subject)) {
                 untilMs = claim.getValue();
             }
+            if (untilMs == ALWAYS) {
+                break;
+            }
         }
-        return filters.stream().anyMatch(filter -> filter.matches(subject)) ? untilMs : NEVER;
+        return untilMs != NEVER && filters.stream().anyMatch(filter -> filter.matches(subject)) ? untilMs : NEVER;
     }
 }

@@ -18,6 +18,7 @@ import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,11 +162,14 @@ final class ShareMember {
             }
             // A record can be here before the claim that let it in.
             boolean isKnown = messages.stream().allMatch(one -> untilMs(one) == HomeSubjects.ALWAYS);
-            CompletableFuture<Void> known = isKnown
-                    ? CompletableFuture.completedFuture(null)
-                    : resources.refresh().refreshed().thenRunAsync(ShareMember.this::update, client.thread());
-            return known.thenCompose(ok -> arePermitted(messages))
-                    .handleAsync((permitted, failure) -> take(messages, permitted), client.thread())
+            CompletableFuture<List<Boolean>> known = isKnown
+                    ? CompletableFuture.completedFuture(Collections.nCopies(messages.size(), true))
+                    : resources
+                            .refresh()
+                            .refreshed()
+                            .thenRunAsync(ShareMember.this::update, client.thread())
+                            .thenCompose(ok -> arePermitted(messages));
+            return known.handleAsync((permitted, failure) -> take(messages, permitted), client.thread())
                     .thenCompose(taken -> taken);
         }
 
