@@ -60,6 +60,16 @@ final class ClientConnection implements Closeable {
         socket.getOutputStream().write(bytes);
     }
 
+    /** Like {@link InputStream#read(byte[])}, with a timeout of its own. */
+    int read(byte[] buffer, int waitMs) throws IOException {
+        socket.setSoTimeout(waitMs);
+        try {
+            return in.read(buffer);
+        } finally {
+            socket.setSoTimeout(timeoutMs);
+        }
+    }
+
     /** The next byte, or -1 if none has arrived. With TLS, only a read can tell. */
     int peek() throws IOException {
         socket.setSoTimeout(1);

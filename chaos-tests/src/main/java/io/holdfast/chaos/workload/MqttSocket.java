@@ -1,6 +1,5 @@
 package io.holdfast.chaos.workload;
 
-import com.google.common.net.HostAndPort;
 import io.holdfast.chaos.environment.Environment;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -19,8 +18,6 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
@@ -37,24 +34,23 @@ final class MqttSocket implements AutoCloseable {
     private static final int POLL_MS = 50;
     private static final int PACKET_BYTES_MAX = 1 << 20;
 
-    private final Socket socket;
+    private final ClientConnection socket;
     private final EmbeddedChannel codec = new EmbeddedChannel(new MqttDecoder(PACKET_BYTES_MAX), MqttEncoder.INSTANCE);
     private final byte[] buffer = new byte[16_384];
     private long heardNanos = System.nanoTime();
     private long pingedNanos = System.nanoTime();
     private boolean isSessionPresent;
 
-    private MqttSocket(Socket socket) {
+    private MqttSocket(ClientConnection socket) {
         this.socket = socket;
     }
 
     /** Returns when the node has accepted the connection. */
     static MqttSocket connect(Environment environment, int node, ConnectBuilder request) throws IOException {
         SSLContext tls = WorkloadTls.context(environment);
-        MqttSocket opened = new MqttSocket(
-                tls == null ? new Socket() : tls.getSocketFactory().createSocket());
+        MqttSocket opened = new MqttSocket(new ClientConnection(environment.mqttAddress(node), TIMEOUT));
         try {
-            opened.logIn(HostAndPort.fromString(environment.mqttAddress(node)), request);
+            opened.logIn(tls, request);
             return opened;
         } catch (IOException e) {
             opened.close();
@@ -62,12 +58,11 @@ final class MqttSocket implements AutoCloseable {
         }
     }
 
-    private void logIn(HostAndPort address, ConnectBuilder request) throws IOException {
-        socket.connect(new InetSocketAddress(address.getHost(), address.getPort()), (int) TIMEOUT.toMillis());
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout((int) TIMEOUT.toMillis()); // the first write includes the handshake of TLS
+    private void logIn(@Nullable SSLContext tls, ConnectBuilder request) throws IOException {
+        if (tls != null) {
+            socket.startTls(tls.getSocketFactory());
+        }
         send(request.keepAlive(KEEP_ALIVE_SECONDS).build());
-        socket.setSoTimeout(POLL_MS);
         MqttConnAckMessage answer = (MqttConnAckMessage) await();
         if (answer.variableHeader().connectReturnCode() != MqttConnectReturnCode.CONNECTION_ACCEPTED) {
             throw new IOException("refused: " + answer.variableHeader().connectReturnCode());
@@ -84,7 +79,7 @@ final class MqttSocket implements AutoCloseable {
         ByteBuf encoded = codec.readOutbound();
         byte[] bytes = ByteBufUtil.getBytes(encoded);
         encoded.release();
-        socket.getOutputStream().write(bytes);
+        socket.write(bytes);
     }
 
     /** Sends a PUBACK, PUBREC, PUBREL or PUBCOMP. */
@@ -121,7 +116,7 @@ final class MqttSocket implements AutoCloseable {
             return null;
         }
         if (packet.decoderResult().isFailure()) {
-            throw new IllegalStateException(
+            throw new AssertionError(
                     "the node sent a malformed packet", packet.decoderResult().cause());
         }
         return switch (packet.fixedHeader().messageType()) {
@@ -134,7 +129,7 @@ final class MqttSocket implements AutoCloseable {
 
     private void read() throws IOException {
         try {
-            int length = socket.getInputStream().read(buffer);
+            int length = socket.read(buffer, POLL_MS);
             if (length < 0) {
                 throw new EOFException("the node has closed the connection");
             }
