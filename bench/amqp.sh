@@ -30,13 +30,6 @@ tool=$work/perf-test
 results=$work/amqp-results
 system=none
 
-fetch_perf_test() {
-  [ -z "$(find "$tool/lib" -prune -newer "$here/perf-test/pom.xml" 2> /dev/null)" ] || return 0
-  rm -rf "$tool"
-  (cd "$root" && ./mvnw -q -f bench/perf-test/pom.xml dependency:copy-dependencies -DoutputDirectory="$tool/lib.new")
-  mv "$tool/lib.new" "$tool/lib"
-}
-
 # perf_test QUEUES SECONDS OPTION...: leaves a line for each second in $tool/seconds.csv.
 # Each load has new queues, which expire before the next one is measured, so that it finds no backlog.
 perf_test() {
@@ -67,7 +60,7 @@ median() {
 measure() {
   number=$1 values=$results/$system-$1-$2
   shift 2
-  if perf_test "$number" $((client_warm + seconds)) "$@"; then
+  if perf_test "$number" $((client_warm + seconds)) "$@" && [ "$(wc -l < "$tool/seconds.csv")" -gt "$seconds" ]; then
     for column in 5 7 9 12; do
       tail -n "$seconds" "$tool/seconds.csv" | cut -d, -f$column | median 1 >> "$values.$column"
     done
@@ -95,7 +88,7 @@ for next in $systems; do
 done
 rm -rf "$results"
 mkdir -p "$results" "$(dirname "$out")"
-fetch_perf_test
+fetch_jars perf-test
 trap '[ "$system" = none ] || "down_$system"' EXIT
 trap 'exit 1' INT TERM
 : > "$tool/rows"
@@ -104,8 +97,9 @@ for system in $systems; do
   rest=0
   [ "$system" = rabbitmq ] || servers=$amqp_ports
   uris=$(echo "$servers" | sed 's#127#amqp://127#g')
-  perf_test 16 "$warm"
-  perf_test 16 "$steady_warm" --rate 62.5 --producer-random-start-delay 1
+  # For PerfTest, 0 seconds mean no limit.
+  [ "$warm" = 0 ] || perf_test 16 "$warm"
+  [ "$steady_warm" = 0 ] || perf_test 16 "$steady_warm" --rate 62.5 --producer-random-start-delay 1
   for _ in $(seq "$rounds"); do
     for count in $counts; do
       n=${count%:*}
@@ -129,3 +123,4 @@ system=none
   sort -s -n -k2,2 "$tool/rows"
 } > "$out"
 cat "$out"
+[ -z "$(find "$results" -name '*.log')" ]

@@ -38,7 +38,7 @@ trap 'exit 1' INT TERM
 rm -rf "$results"
 mkdir -p "$results" "$out"
 build
-fetch_kafka
+fetch_jars kafka
 set --
 for next in $(echo "$systems" | sed s/flushing/kafka/ | tr ' ' '\n' | sort -ru); do
   started="$started $next"

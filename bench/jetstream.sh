@@ -4,7 +4,7 @@
 #
 #   bench/jetstream.sh
 #   SYSTEMS="nats shared" LOADS=publish,fetch bench/jetstream.sh
-#   _JAVA_OPTIONS=-Xmx512m NODES=1 SYSTEMS=holdfast LOADS=keys,overwrites bench/jetstream.sh
+#   NODES=1 SYSTEMS=holdfast LOADS=keys,overwrites bench/jetstream.sh
 #
 # Messages have 128 bytes. There is one client at each node, so the place of the leader does not matter. The loads:
 #   publish     each client has up to 4,000 messages without an acknowledgement
@@ -32,7 +32,7 @@ start_nats() {
 }
 
 stop() {
-  [ -z "$nats_pids" ] || echo "$nats_pids" | tr , '\n' | xargs kill
+  [ -z "$nats_pids" ] || echo "$nats_pids" | tr , '\n' | xargs kill || true
   for folder in $started; do down_nodes "$folder"; done
 }
 

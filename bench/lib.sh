@@ -59,11 +59,12 @@ down_nodes() {
   rm -rf "$work/$1"/node-?/data
 }
 
-fetch_kafka() {
-  [ -z "$(find "$kafka/lib" -prune -newer "$here/kafka/pom.xml" 2> /dev/null)" ] || return 0
-  rm -rf "$kafka/lib" "$kafka/lib.new"
-  (cd "$root" && ./mvnw -q -f bench/kafka/pom.xml dependency:copy-dependencies -DoutputDirectory="$kafka/lib.new")
-  mv "$kafka/lib.new" "$kafka/lib"
+# fetch_jars NAME: downloads the libraries of bench/NAME/pom.xml to $work/NAME/lib, unless they are there.
+fetch_jars() {
+  [ -z "$(find "$work/$1/lib" -prune -newer "$here/$1/pom.xml" 2> /dev/null)" ] || return 0
+  rm -rf "${work:?}/$1/lib" "$work/$1/lib.new"
+  (cd "$root" && ./mvnw -q -f "bench/$1/pom.xml" dependency:copy-dependencies -DoutputDirectory="$work/$1/lib.new")
+  mv "$work/$1/lib.new" "$work/$1/lib"
 }
 
 up_kafka() {

@@ -17,7 +17,7 @@ start_mirror_maker() {
   printf '%s\n' "clusters = from$round, to" "from$round.bootstrap.servers = $brokers" "to.bootstrap.servers = $servers" \
     "from$round->to.enabled = true" "from$round->to.topics = $topic" "replication.factor = 3" \
     "replication.policy.class = org.apache.kafka.connect.mirror.IdentityReplicationPolicy" "$@" > "$work/mm2.properties"
-  "$java" -Xms256M -Xmx2G -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -cp "$work/mirror-maker/*" \
+  "$java" -Xms256M -Xmx2G -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -cp "$work/mirror-maker/lib/*" \
     org.apache.kafka.connect.mirror.MirrorMaker "$work/mm2.properties" --clusters to > "$work/copier.log" 2>&1 &
 }
 
@@ -28,11 +28,10 @@ mirror_load() {
 
 build
 mkdir -p "$work"
-fetch_kafka
-[ -d "$work/mirror-maker" ] ||
-  (cd "$root" && ./mvnw -q -f bench/mirror-maker/pom.xml dependency:copy-dependencies -DoutputDirectory="$work/mirror-maker")
+fetch_jars kafka
+fetch_jars mirror-maker
 system=none
-trap '[ -z "$copier" ] || kill -9 "$copier"; stop_system; down_kafka' EXIT
+trap '[ -z "$copier" ] || kill -9 "$copier" || true; stop_system; down_kafka' EXIT
 trap 'exit 1' INT TERM
 up_kafka
 brokers=$servers

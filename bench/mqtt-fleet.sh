@@ -14,7 +14,7 @@ fleet=
 
 build
 mkdir -p "$work"
-trap '[ -z "$fleet" ] || kill "$fleet" 2> /dev/null; down_holdfast' EXIT
+trap '[ -z "$fleet" ] || kill "$fleet" 2> /dev/null || true; down_holdfast' EXIT
 trap 'exit 1' INT TERM
 start_gateway '' 1883
 rm -f "$work/fleet.log"

@@ -35,7 +35,7 @@ for next in $systems; do
   case $next in shared | ratis | kafka) ;; *) echo "there is no system $next: choose from shared, ratis and kafka" >&2; exit 2 ;; esac
 done
 build
-case $systems in *kafka*) fetch_kafka ;; esac
+case $systems in *kafka*) fetch_jars kafka ;; esac
 for round in $(seq "$rounds"); do
   for next in $systems; do
     say "$next, round $round"

@@ -98,7 +98,7 @@ final class ComparisonTable {
 
     private static String shortfall(List<JsonNode> runs, Workload workload) {
         double share = Results.median(runs, "/recordsPerSecond") / workload.rate();
-        return share > 0.9 ? "" : ", at " + Math.round(100 * share) + " % of the rate";
+        return share > 0.9 ? "" : ", done after " + Math.round(100 / share) + " % of the time";
     }
 
     private static String failures(List<JsonNode> runs) {

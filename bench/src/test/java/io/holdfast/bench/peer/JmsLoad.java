@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.command.ActiveMQMessage;
 
 /** The loads of bench/jms.sh. Arguments are KEY=VALUE: clusters, producers, and those of {@link Rounds}. */
 final class JmsLoad {
@@ -30,7 +31,8 @@ final class JmsLoad {
         this.urls = urls.split(",");
         this.rounds = rounds;
         Session session = connect(0);
-        session.createConsumer(session.createQueue(QUEUE)).setMessageListener(message -> received.release());
+        session.createConsumer(session.createQueue(QUEUE))
+                .setMessageListener(message -> received.release(((ActiveMQMessage) message).isRedelivered() ? 0 : 1));
     }
 
     public static void main(String[] arguments) throws Exception {

@@ -92,6 +92,9 @@ record MirrorLoad(String topic, int partitions, int megabytes) {
                 time.reset().start();
             }
         }
+        if (first >= records()) {
+            throw new IllegalStateException("use a larger backlog: this one was copied between two looks");
+        }
         String peak = Files.readAllLines(Path.of("/proc/" + copier.pid() + "/status")).stream()
                 .filter(line -> line.startsWith("VmHWM"))
                 .findFirst()

@@ -3,6 +3,8 @@ package io.holdfast.bench.peer;
 import io.holdfast.bench.LoadShape;
 import io.holdfast.bench.Target;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
@@ -27,7 +29,9 @@ final class Overload {
 
     private final AtomicLong stored = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
+    private final List<Thread> senders = new ArrayList<>();
     private volatile long rate;
+    private volatile boolean isEnding;
 
     private Overload(long rate) {
         this.rate = rate;
@@ -35,6 +39,7 @@ final class Overload {
 
     public static void main(String[] arguments) throws Exception {
         Map<String, String> given = PeerLoad.byKey(arguments);
+        Rounds.exitOnFailure();
         Target target = new KafkaTarget(given.get("servers"), Map.of(), Map.of());
         int seconds = Integer.parseInt(given.get("seconds"));
         int extra = Integer.parseInt(given.get("extra"));
@@ -45,16 +50,32 @@ final class Overload {
         for (int i = 0; i < UNSTEADY_STEPS_MAX && Math.abs(best - load.rate) > load.rate / 10; i++) {
             best = load.measure("step", seconds);
         }
+        if (best == 0) {
+            throw new IllegalStateException("the cluster stores nothing");
+        }
         while (load.rate < 2 * best) {
             load.rate *= 2;
             best = Math.max(best, load.measure("step", seconds));
         }
         printShare(load.measure("overload", 2 * seconds), best);
         if (extra > 0) {
-            new Overload(extra * RECORDS_PER_PARTITION).start(target, "extra", extra, 1);
+            Overload refused = new Overload(extra * RECORDS_PER_PARTITION);
+            refused.start(target, "extra", extra, 1);
             printShare(load.measure("beside " + extra + " more partitions", 2 * seconds), best);
+            System.out.printf(
+                    Locale.ROOT, "    these have stored %,d, %,d failed%n", refused.stored.get(), refused.failed.get());
         }
-        System.exit(0); // without a flush of the backlog
+        load.end();
+        System.exit(0); // without a flush to the extra partitions
+    }
+
+    /** A record that is stuck fails only after the producer's timeout. */
+    private void end() throws InterruptedException {
+        isEnding = true;
+        for (Thread sender : senders) {
+            sender.join();
+        }
+        System.out.printf(Locale.ROOT, "flush: %,d failed%n", failed.get());
     }
 
     private static void printShare(long rate, long best) {
@@ -77,15 +98,16 @@ final class Overload {
         for (int i = 0; i < producers; i++) {
             Target.Sink sink = target.produce(shape);
             int first = i * partitions / producers;
-            new Thread(() -> {
-                        try {
-                            send(sink, first, partitions, producers);
-                        } catch (Exception e) {
-                            throw new IllegalStateException(e);
-                        }
-                    })
-                    .start();
+            senders.add(new Thread(() -> {
+                try {
+                    send(sink, first, partitions, producers);
+                    sink.flush();
+                } catch (Exception e) {
+                    throw new IllegalStateException(e);
+                }
+            }));
         }
+        senders.forEach(Thread::start);
     }
 
     private void send(Target.Sink sink, int firstPartition, int partitions, int producers) throws Exception {
@@ -93,7 +115,7 @@ final class Overload {
         new Random(firstPartition).nextBytes(value);
         long second = TimeUnit.SECONDS.toNanos(1);
         long dueNanos = System.nanoTime();
-        for (int partition = firstPartition; ; partition = (partition + 1) % partitions) {
+        for (int partition = firstPartition; !isEnding; partition = (partition + 1) % partitions) {
             for (int i = 0; i < RECORDS_PER_PARTITION; i++) {
                 sink.send(partition, value, failure -> (failure == null ? stored : failed).incrementAndGet());
             }
@@ -110,7 +132,7 @@ final class Overload {
         long perSecond = stored.get() / seconds;
         System.out.printf(
                 Locale.ROOT,
-                "%s: offered %,d/s, stored %,d/s, %,d failed%n",
+                "%s: target %,d/s, stored %,d/s, %,d failed%n",
                 label,
                 rate,
                 perSecond,
