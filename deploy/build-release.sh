@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds all files of a release into target/release: the archives, the Debian packages, the chart, the notices of the libraries,
-# a Maven repository with the Java client, and their checksums. Needs a JDK 17+.
+# a Maven repository with the Java client, and their checksums. Needs a JDK 17+ and shasum.
 set -eu
 cd "$(dirname "$0")/.."
 
