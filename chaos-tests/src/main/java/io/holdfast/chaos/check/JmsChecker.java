@@ -15,7 +15,7 @@ import java.util.Set;
  *
  * <ul>
  *   <li>lost: committed, and not relayed; partial: only a part of a transaction was relayed; duplicated: relayed twice
- *   <li>aborted: relayed although it was rolled back; unexpected: never sent; dead: a dead letter
+ *   <li>aborted: relayed although it was rolled back; unexpected: never sent; dead: a dead letter; unread: there are sends, and no {@code jms-relayed}
  *   <li>reordered: relayed after a later value of its group, if both commits were acknowledged
  * </ul>
  */
@@ -24,6 +24,7 @@ public final class JmsChecker implements Checker {
 
     private final Findings findings = new Findings();
     private final Map<Long, Sent> byValue = new HashMap<>();
+    private boolean isRead;
 
     @Override
     public String name() {
@@ -43,6 +44,7 @@ public final class JmsChecker implements Checker {
                     new Sent(event.value().get(0).asText(), values(event.value().get(1)), event.outcome());
             sent.values.forEach(value -> byValue.put(value, sent));
         } else if (event.type() == Type.OK) {
+            isRead = true;
             check(values(event.value().get(0)));
             values(event.value().get(1)).forEach(value -> findings.add("dead", "value " + value));
         }
@@ -75,6 +77,9 @@ public final class JmsChecker implements Checker {
 
     @Override
     public Verdict finish() {
+        if (!byValue.isEmpty() && !isRead) {
+            findings.add("unread", byValue.size() + " values");
+        }
         return findings.verdict(name());
     }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
  *   <li>lost: for a key, a scan finds no value or an older one than was acknowledged before the scan began
  *   <li>backwards: an older value of a key is after a newer one; duplicated: a value is twice in a scan
  *   <li>aborted: a scan finds a value whose put had failed; unexpected: a value that was never put
- *   <li>unread: there are puts, and no completed scan
+ *   <li>unread: there are puts, and no completed scan since the last rollback
  * </ul>
  */
 public final class TableChecker implements Checker {
@@ -107,6 +107,7 @@ public final class TableChecker implements Checker {
         newest.clear();
         newest.putAll(lasting);
         expected.clear();
+        scanned = false;
     }
 
     @Override

@@ -237,6 +237,7 @@ final class ChaosRunCommand implements Callable<Integer> {
         outcome.get("tables").forEach(line -> Output.line("    " + line.asText()));
         if (passed && !keep) {
             deleteData(own.resolve("nodes"));
+            LocalCluster.deleteTree(own.resolve("backup"));
         }
         return passed;
     }

@@ -35,10 +35,11 @@ final class ProcedureScripts {
 
     /** One node runs all the time, because a restart would hide its leaks. */
     static void life(Run run) throws Exception {
-        // With its default retention, this topic would grow for days.
-        run.operator().run("topic", "update", "holdfast-mqtt", "--retain-bytes", "1MiB");
         int steady = run.anyNode();
         UsageMeter usage = run.usageMeter(steady);
+        // With its default retention, this topic would grow for days.
+        run.operator().run("topic", "update", "holdfast-mqtt", "--retain-bytes", "1MiB");
+
         for (int round = 0; run.goesOn() || round < 2; round++) {
             int other = run.others(steady).get(run.random().nextInt(2));
             switch (round % 4) {
@@ -60,6 +61,7 @@ final class ProcedureScripts {
                 usage.measure();
             }
         }
+        usage.measure(); // so that the log is as long as the run
         backUpAndRestore(run);
         usage.checkLevelledOff();
     }

@@ -23,7 +23,7 @@ public record Progress(List<Sample> samples, long beganNanos, long stoppedNanos)
         long longest = 0;
         long last = samples.isEmpty() ? beganNanos : samples.get(0).endedNanos();
         for (Sample sample : samples) {
-            longest = Math.max(longest, sample.endedNanos() - last);
+            longest = Math.max(longest, Math.min(sample.endedNanos(), stoppedNanos) - last);
             last = sample.endedNanos();
         }
         return Math.max(longest, stoppedNanos - last) / 1e9;

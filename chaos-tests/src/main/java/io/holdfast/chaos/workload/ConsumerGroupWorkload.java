@@ -11,6 +11,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.RecordPosition;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * A consumer group: a producer, and members that join, leave, and sometimes disappear without leaving. For {@code ConsumerGroupChecker}.
@@ -71,16 +73,26 @@ public final class ConsumerGroupWorkload extends Workload {
     private final class Publisher extends Writer {
         @Override
         public void take(Random random) {
+            publish(random.nextInt(PARTITIONS));
+            pause(PRODUCER_PAUSE_MS);
+        }
+
+        /** Whether the record was acknowledged. */
+        boolean publish(int partition) {
             long value = nextValue();
-            int partition = random.nextInt(PARTITIONS);
+            long end = published.get(partition);
             byte[] bytes = Long.toString(value).getBytes(UTF_8);
-            write(ProducerRecord.of(TOPIC, partition, null, bytes), "publish", value, at -> {
+            RecordPosition stored = write(ProducerRecord.of(TOPIC, partition, null, bytes), "publish", value, at -> {
                 if (!history().isAtRisk(process())) {
                     published.accumulateAndGet(partition, at.offset() + 1, Math::max);
                 }
                 return List.of(partition, at.offset());
             });
-            pause(PRODUCER_PAUSE_MS);
+            if (stored != null && stored.offset() < end) {
+                throw new IllegalStateException("partition " + partition + " has lost the offsets from "
+                        + stored.offset() + " to before " + end);
+            }
+            return stored != null;
         }
     }
 
@@ -176,11 +188,20 @@ public final class ConsumerGroupWorkload extends Workload {
         }
     }
 
-    /** One more member reads until it has all acknowledged records. */
+    /** One more member reads up to a new record in each partition, which shows the committed offsets after a restore too. */
     @Override
     public void readAll() {
+        try (Publisher publisher = new Publisher()) {
+            IntStream.range(0, PARTITIONS).forEach(partition -> {
+                taken.set(partition, 0);
+                repeatUntilDone("write to partition " + partition, () -> publisher.publish(partition));
+            });
+        }
         try (Member last = new Member()) {
-            repeatUntil(this::isAllTaken, FINAL_PATIENCE, () -> last.take(nothingRare()));
+            if (!repeatUntil(this::isAllTaken, FINAL_PATIENCE, () -> last.take(nothingRare()))) {
+                throw new IllegalStateException(
+                        "the last member has reached the offsets " + taken + " of " + published);
+            }
         }
     }
 

@@ -119,8 +119,8 @@ public final class ListWorkload extends Workload {
         }
     }
 
-    /** Reads a list. A failed read has no effect, so its process continues. */
-    private void read(long process, Part part) {
+    /** Reads a list, and tells whether it could. A failed read has no effect, so its process continues. */
+    private boolean read(long process, Part part) {
         Stretch list = part.now();
         List<Object> asked = new ArrayList<>(List.of("r", list.key));
         asked.add(null);
@@ -136,7 +136,7 @@ public final class ListWorkload extends Workload {
             while (!reader.isFinished()) {
                 if (System.nanoTime() > deadline) {
                     history().complete(process, Type.FAIL, "txn", List.of(asked));
-                    return;
+                    return false;
                 }
                 ReceivedRecord record = reader.poll(Duration.ofMillis(50));
                 if (record != null && new String(record.key(), UTF_8).equals(list.key)) {
@@ -144,9 +144,11 @@ public final class ListWorkload extends Workload {
                 }
             }
             history().complete(process, Type.OK, "txn", List.of(List.of("r", list.key, elements)));
+            return true;
         } catch (HoldfastException e) {
             history().complete(process, Type.FAIL, "txn", List.of(asked));
             pause(ThreadLocalRandom.current().nextInt(100));
+            return false;
         }
     }
 
@@ -154,7 +156,7 @@ public final class ListWorkload extends Workload {
     public void readAll() {
         long process = history().newProcess();
         for (Part part : parts) {
-            read(process, part);
+            repeatUntilDone("read partition " + part.partition, () -> read(process, part));
         }
     }
 }

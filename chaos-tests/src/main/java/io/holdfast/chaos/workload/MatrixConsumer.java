@@ -31,7 +31,7 @@ final class MatrixConsumer implements Workload.Step {
 
     private volatile boolean isSuspended;
     private int generation;
-    private Phase phase = Phase.CREATE;
+    private volatile Phase phase = Phase.CREATE;
 
     private enum Phase {
         CREATE,
@@ -57,6 +57,10 @@ final class MatrixConsumer implements Workload.Step {
 
     boolean isCreated() {
         return phase != Phase.CREATE;
+    }
+
+    boolean isReceiving() {
+        return phase == Phase.RECEIVE;
     }
 
     boolean hasAll() {

@@ -193,11 +193,13 @@ public final class MatrixWorkload extends Workload {
         return events;
     }
 
-    /** Each library has exceptions of its own, so any exception counts as a fault. A client that always fails leaves its cells empty. */
+    /** Each library has exceptions of its own, so nearly any counts as a fault. A client that always fails leaves its cells empty. */
     void atAnyNode(String client, Random random, NodeCall call) {
         int node = environment().anyNode(random);
         try {
             call.make(node);
+        } catch (NumberFormatException e) {
+            throw new IllegalStateException(client + " got a damaged message", e);
         } catch (Exception e) {
             events.failed(client, node, e);
             pause(BROKEN_MS);
@@ -223,6 +225,8 @@ public final class MatrixWorkload extends Workload {
         if (!awaited.isEmpty()) {
             throw new IllegalStateException("these publishers got no acknowledgement after the last fault: " + awaited);
         }
+        consumers.forEach(
+                consumer -> repeatUntilDone("replace the destination of " + consumer.name, consumer::isReceiving));
     }
 
     @Override

@@ -169,7 +169,8 @@ public final class RegisterWorkload extends Workload {
             }
         }
 
-        private void read(
+        /** Whether it has got an answer. A group that does not exist has no offsets. */
+        private boolean read(
                 ConsumerGroupServiceGrpc.ConsumerGroupServiceBlockingStub stub,
                 String key,
                 String group,
@@ -192,8 +193,11 @@ public final class RegisterWorkload extends Workload {
                 }
                 told.add(committed);
                 history().complete(process, Type.OK, "read", told);
+                return true;
             } catch (StatusRuntimeException e) {
-                history().complete(process, Type.FAIL, "read", asked);
+                boolean isAbsent = GrpcErrors.of(e).reason() == ErrorReason.GROUP_NOT_FOUND;
+                history().complete(process, isAbsent ? Type.OK : Type.FAIL, "read", asked);
+                return isAbsent;
             }
         }
 
@@ -215,7 +219,8 @@ public final class RegisterWorkload extends Workload {
         for (long number = 0; number <= keys.current(); number++) {
             String group = "group-" + number / PARTITIONS;
             int partition = (int) (number % PARTITIONS);
-            last.read(anyNode(random), group + "/" + partition, group, partition);
+            repeatUntilDone(
+                    "read " + group, () -> last.read(anyNode(random), group + "/" + partition, group, partition));
         }
     }
 

@@ -154,8 +154,9 @@ public final class TableWorkload extends Workload {
      *
      * @param parts partitions, read one after the other
      * @param longest a scan that takes longer is not checked
+     * @return whether the scan is checked
      */
-    private void scan(List<ReaderSettings> parts, Duration longest) {
+    private boolean scan(List<ReaderSettings> parts, Duration longest) {
         long process = history().newProcess();
         history().invoke(process, "scan", null);
         List<List<Long>> found = new ArrayList<>();
@@ -169,22 +170,30 @@ public final class TableWorkload extends Workload {
                             found.add(List.of(numberOf(record.key()), numberOf(record.value())));
                         } else if (System.nanoTime() - began > SCAN_PATIENCE.toNanos()) {
                             history().complete(process, Type.FAIL, "scan", null);
-                            return;
+                            return false;
                         }
                     }
                 }
             }
             boolean counts = System.nanoTime() - began < longest.toNanos();
             history().complete(process, counts ? Type.OK : Type.FAIL, "scan", counts ? found : null);
+            return counts;
         } catch (HoldfastException e) {
             history().complete(process, Type.FAIL, "scan", null, error(e));
+            return false;
         }
     }
 
     /** Reads from the leaders, and from each node. The partitions are read in the order in which they were created. */
     @Override
     public void readAll() {
-        scan(List.of(ReaderSettings.builder(TOPIC).mode(ReadMode.leader()).build()), SCAN_PATIENCE);
+        repeatUntilDone(
+                "scan the leaders",
+                () -> scan(
+                        List.of(ReaderSettings.builder(TOPIC)
+                                .mode(ReadMode.leader())
+                                .build()),
+                        SCAN_PATIENCE));
         List<Long> ends = client().topics().offsets(TOPIC, Position.latest());
         for (int replica = 0; replica < REPLICAS; replica++) {
             List<ReaderSettings> parts = new ArrayList<>();
@@ -198,7 +207,7 @@ public final class TableWorkload extends Workload {
                         .until(Position.offset(ends.get(partition)))
                         .build());
             }
-            scan(parts, SCAN_PATIENCE);
+            repeatUntilDone("scan replica " + replica, () -> scan(parts, SCAN_PATIENCE));
         }
     }
 }

@@ -43,6 +43,7 @@ public abstract class Workload implements AutoCloseable {
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
     static final int REPLICAS = 3;
     private static final Duration PREPARE_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration FINAL_STEP_PATIENCE = Duration.ofMinutes(2);
     private static final Duration JOIN_PATIENCE = Duration.ofMinutes(3);
 
     private final String name;
@@ -378,6 +379,13 @@ public abstract class Workload implements AutoCloseable {
             step.run();
         }
         return true;
+    }
+
+    /** For a step after the last fault whose failure no checker would see. */
+    static void repeatUntilDone(String what, BooleanSupplier attempt) {
+        if (!repeatUntil(attempt, FINAL_STEP_PATIENCE, () -> pause(100))) {
+            throw new IllegalStateException("cannot " + what + " after the last fault");
+        }
     }
 
     static void pause(long ms) {

@@ -44,4 +44,10 @@ class JmsCheckerTest {
         assertThat(new Told().done(0, "jms-relayed", list(list(), list(1))).anomalies(new JmsChecker()))
                 .containsExactly("dead");
     }
+
+    @Test
+    void shouldNeedAFinalRead() {
+        assertThat(new Told().done(0, "jms-send", list("g", list(1))).anomalies(new JmsChecker()))
+                .containsExactly("unread");
+    }
 }

@@ -3,6 +3,7 @@ package io.holdfast.chaos.check;
 import static io.holdfast.chaos.check.Told.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.history.Rollback;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +94,15 @@ class TableCheckerTest {
     @Test
     void shouldFindThatNothingWasRead() {
         put(1, 1);
+        assertThat(anomalies()).containsExactly("unread");
+    }
+
+    @Test
+    void shouldNeedAScanAfterARestore() {
+        put(1, 1);
+        scan(list(1, 1));
+        told.rollBack(Rollback.RESTORE);
+
         assertThat(anomalies()).containsExactly("unread");
     }
 }

@@ -3,6 +3,9 @@ package io.holdfast.chaos.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.workload.Workload.Sample;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +42,31 @@ class ProgressTest {
         assertThat(until(3605, LongStream.rangeClosed(1, 60).map(minute -> 60 * minute))
                         .shortfall())
                 .contains("got only 60 acknowledgements, and needs 300");
+    }
+
+    @Test
+    void shouldNotCountTheTimeAfterTheEnd() {
+        assertThat(until(20, LongStream.of(18, 19, 300)).longestGapSeconds()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldReportTheLongestGapOfAllWorkloads() {
+        Map<String, Progress> progress =
+                Map.of("log", until(20, LongStream.of(12, 19)), "queue", until(20, LongStream.of(16, 19)));
+        Outcome outcome = new Outcome(
+                Scenarios.all().get(0),
+                1,
+                "none",
+                Path.of("none"),
+                15,
+                List.of(),
+                Map.of(),
+                progress,
+                List.of(),
+                List.of(1),
+                0);
+
+        assertThat(outcome.longestGapSeconds()).isEqualTo(7);
     }
 
     /** The run begins in the fifth second. */
