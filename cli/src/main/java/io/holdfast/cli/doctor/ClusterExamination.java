@@ -411,24 +411,24 @@ final class ClusterExamination {
                 .filter(MirrorStatus::isReadOnly)
                 .map(one -> one.topic().name())
                 .collect(Collectors.toSet());
+        Map<String, List<GroupBacklogs.Backlog>> byGroup = backlogs.stream()
+                .filter(one -> !one.isQueue())
+                .collect(Collectors.groupingBy(GroupBacklogs.Backlog::group));
         int looked = 0;
         for (ConsumerGroup group : client.consumerGroups().list()) {
             looked++;
-            Deletions.skipping(() -> consumerGroup(group, readOnly, backlogs));
+            Deletions.skipping(() -> consumerGroup(group, readOnly, byGroup.getOrDefault(group.name(), List.of())));
         }
         findings.fine(looked + " consumer groups examined");
     }
 
     private void consumerGroup(ConsumerGroup group, Set<String> readOnly, List<GroupBacklogs.Backlog> backlogs) {
-        Map<String, List<GroupBacklogs.Backlog>> byGroup = backlogs.stream()
-                .filter(one -> !one.isQueue())
-                .collect(Collectors.groupingBy(GroupBacklogs.Backlog::group));
         ConsumerGroupDescription described = client.consumerGroups().describe(group.name());
         long lag = described.partitions().stream()
                 .filter(one -> !readOnly.contains(one.partition().topic()))
                 .mapToLong(ConsumerGroupDescription.Partition::lag)
                 .sum();
-        ClientExamination.members(described, byGroup.getOrDefault(group.name(), List.of()), findings);
+        ClientExamination.members(described, backlogs, findings);
         if (described.members().isEmpty() && lag > 0) {
             findings.warning(
                     "consumer group " + group.name() + " has no members and is " + lag + " records behind",
