@@ -99,6 +99,7 @@ public final class RatisMachine extends BaseStateMachine {
     public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
         super.initialize(raftServer, raftGroupId, storage);
         try {
+            DivisionInternals.shareThreadGroup(raftServer.getDivision(raftGroupId));
             open(raftServer, storage);
         } catch (IOException | RuntimeException e) {
             try (storage) { // Ratis closes neither, and a locked storage could not be opened again

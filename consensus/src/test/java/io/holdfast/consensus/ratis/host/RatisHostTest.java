@@ -103,6 +103,31 @@ class RatisHostTest {
                 .isInstanceOf(IOException.class);
     }
 
+    /** Java 17 keeps each thread group until it is destroyed. */
+    @Test
+    void shouldLeaveNoThreadGroupOfAClosedReplica() throws Exception {
+        int port = RaftTrio.freePort();
+        List<Peer> peers = List.of(new Peer(1, "i", "127.0.0.1:" + port));
+        GroupId group = GroupId.ofPartition(1, 0);
+        try (RatisHost host = new RatisHost(
+                peers.get(0),
+                "127.0.0.1",
+                port,
+                folder,
+                RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000))) {
+            host.start();
+            ThreadGroup first = host.open(group, peers, new Forgetful(null)).getThreadGroup();
+            host.close(group);
+
+            assertThat(host.open(group, peers, new Forgetful(null)).getThreadGroup())
+                    .isSameAs(first);
+            RaftTrio.await(() -> {
+                System.gc(); // later versions of Java collect the groups
+                return first.activeGroupCount() == 0;
+            });
+        }
+    }
+
     /** Ratis would log an error for each heartbeat of a leader. */
     @Test
     void shouldKeepRequestsFromRatisWhileItCloses() throws Exception {
