@@ -6,6 +6,7 @@ import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -21,6 +22,7 @@ public final class KeyValueWorkload extends Workload {
     private static final String PREFIX = "$KV.chaos.";
     private static final int CLIENTS = 3;
     private static final int PAUSE_MS_MAX = 100;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final RegisterKeys keys = new RegisterKeys();
 
@@ -108,7 +110,7 @@ public final class KeyValueWorkload extends Workload {
     public void readAll() {
         Random random = new Random(0);
         for (long key : LongStream.rangeClosed(0, keys.current()).toArray()) {
-            repeatUntilDone("read key " + key, () -> use(key, random, false));
+            repeatUntilDone("read key " + key, PATIENCE, () -> use(key, random, false));
         }
     }
 }

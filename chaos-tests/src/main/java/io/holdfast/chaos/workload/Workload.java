@@ -383,7 +383,11 @@ public abstract class Workload implements AutoCloseable {
 
     /** For a step after the last fault whose failure no checker would see. */
     static void repeatUntilDone(String what, BooleanSupplier attempt) {
-        if (!repeatUntil(attempt, FINAL_STEP_PATIENCE, () -> pause(100))) {
+        repeatUntilDone(what, FINAL_STEP_PATIENCE, attempt);
+    }
+
+    static void repeatUntilDone(String what, Duration limit, BooleanSupplier attempt) {
+        if (!repeatUntil(attempt, limit, () -> pause(100))) {
             throw new IllegalStateException("cannot " + what + " after the last fault");
         }
     }
