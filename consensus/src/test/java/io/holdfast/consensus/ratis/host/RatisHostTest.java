@@ -44,12 +44,7 @@ class RatisHostTest {
         int port = RaftTrio.freePort();
         List<Peer> peers = List.of(new Peer(1, "i", "127.0.0.1:" + port));
         CountDownLatch opening = new CountDownLatch(2);
-        try (RatisHost host = new RatisHost(
-                peers.get(0),
-                "127.0.0.1",
-                port,
-                folder,
-                RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000))) {
+        try (RatisHost host = host(peers.get(0), port)) {
             host.start();
             List<CompletableFuture<Void>> open = new ArrayList<>();
             for (int partition = 0; partition < GROUPS; partition++) {
@@ -76,8 +71,7 @@ class RatisHostTest {
         int port = RaftTrio.freePort();
         List<Peer> peers = List.of(new Peer(1, "i", "127.0.0.1:" + port));
         CountDownLatch opening = new CountDownLatch(2);
-        RatisHost host = new RatisHost(
-                peers.get(0), "127.0.0.1", port, folder, RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000));
+        RatisHost host = host(peers.get(0), port);
         host.start();
         FutureTask<Void> open = new FutureTask<>(() -> {
             host.closed(GroupId.ofPartition(1, 0), ClosedState.neverOpened(peers))
@@ -109,12 +103,7 @@ class RatisHostTest {
         int port = RaftTrio.freePort();
         List<Peer> peers = List.of(new Peer(1, "i", "127.0.0.1:" + port));
         GroupId group = GroupId.ofPartition(1, 0);
-        try (RatisHost host = new RatisHost(
-                peers.get(0),
-                "127.0.0.1",
-                port,
-                folder,
-                RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000))) {
+        try (RatisHost host = host(peers.get(0), port)) {
             host.start();
             ThreadGroup first = host.open(group, peers, new Forgetful(null)).getThreadGroup();
             host.close(group);
@@ -143,8 +132,7 @@ class RatisHostTest {
                 .toByteArray();
         CompletableFuture<Throwable> refusal = new CompletableFuture<>();
 
-        try (RatisHost host = new RatisHost(
-                self, "127.0.0.1", port, folder, RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000))) {
+        try (RatisHost host = host(self, port)) {
             host.start();
             host.closed(GroupId.METADATA, ClosedState.neverOpened(List.of(self)))
                     .open(List.of(self), new Forgetful(null) {
@@ -162,6 +150,11 @@ class RatisHostTest {
         }
 
         assertThat(RaftTrio.get(refusal)).hasMessageContaining("is not open here");
+    }
+
+    private RatisHost host(Peer self, int port) throws IOException {
+        return new RatisHost(
+                self, "127.0.0.1", port, folder, RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000));
     }
 
     /** Is open only when another one is being opened. */
