@@ -122,6 +122,28 @@ class TenantJmsIT extends TenantConnections {
         assertClosed(session, session.createTopic("bank.news"));
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldBindNoQueueForASubscriberWhoMayNotConsume(JmsLibrary library) throws Exception {
+        String user = "half-" + library;
+        client.security().createUser(user, PASSWORD, List.of());
+        for (String permission : List.of(
+                "create --queue jms-*",
+                "publish --queue jms-*",
+                "create --queue Consumer.*",
+                "publish --queue Consumer.*",
+                "consume --exchange amq.topic --subject VirtualTopic.>")) {
+            administer("holdfast permission grant " + user + " " + permission);
+        }
+        Session session = session(library, user, "", user);
+
+        assertRefused(() -> session.createDurableSubscriber(session.createTopic("VirtualTopic.a"), "s"));
+        assertRefused(() -> session.createConsumer(session.createQueue("Consumer.half.VirtualTopic.b")));
+
+        assertThat(client.exchanges().bindings("/"))
+                .noneMatch(binding -> binding.key().startsWith("VirtualTopic"));
+    }
+
     private static void assertClosed(Session session, Destination destination) {
         assertRefused(() -> send(session, destination, "forged"));
         assertRefused(() -> session.createConsumer(destination));

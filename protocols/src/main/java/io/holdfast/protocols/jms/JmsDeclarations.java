@@ -2,6 +2,7 @@ package io.holdfast.protocols.jms;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.message.BrokerChannel;
 import io.holdfast.node.message.BrokerDeclarations;
 import io.holdfast.node.message.BrokerSession;
 import io.holdfast.node.message.DeclaredView;
@@ -31,10 +32,12 @@ public final class JmsDeclarations {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final BrokerDeclarations broker;
+    private final BrokerChannel channel;
     private final DeclaredView view;
     private final Catalog catalog;
 
-    JmsDeclarations(BrokerSession session, Catalog catalog) {
+    JmsDeclarations(BrokerSession session, BrokerChannel channel, Catalog catalog) {
+        this.channel = channel;
         broker = session.declarations();
         view = session.view();
         this.catalog = catalog;
@@ -131,7 +134,10 @@ public final class JmsDeclarations {
         if (!destination.isTopic()) {
             JmsDestination virtual = destination.virtualTopic();
             return prepare(destination)
-                    .thenCompose(ok -> virtual == null ? DONE : broker.bind(virtual.binding(destination.key())))
+                    .thenCompose(ok -> virtual == null
+                            ? DONE
+                            : channel.checkMayConsume(destination.key())
+                                    .thenCompose(allowed -> broker.bind(virtual.binding(destination.key()))))
                     .thenApply(ok -> destination.key());
         }
         destination.check();
@@ -156,13 +162,14 @@ public final class JmsDeclarations {
     }
 
     /**
-     * As JMS demands, another topic or selector replaces the subscription, and its messages. Before that, the first two steps show that the
+     * As JMS demands, another topic or selector replaces the subscription, and its messages. Before that, the first three steps show that the
      * user may make the new one.
      */
     private CompletableFuture<Void> subscribe(JmsSubscription subscription, Binding wanted) {
         String queue = subscription.queue();
         return broker.checkMayBind(wanted)
                 .thenCompose(ok -> declareQueueOf(subscription))
+                .thenCompose(ok -> checkMayConsume(subscription))
                 .thenCompose(ok -> catalog.refreshed())
                 .thenCompose(ok -> {
                     List<Binding> known = view.bindingsTo(queue);
@@ -178,6 +185,11 @@ public final class JmsDeclarations {
                                     .thenCompose(deleted -> declareQueueOf(subscription));
                 })
                 .thenCompose(ok -> broker.bind(wanted));
+    }
+
+    /** A durable queue would stay bound and fill. Any other is abandoned when its consumer is refused. */
+    private CompletableFuture<?> checkMayConsume(JmsSubscription subscription) {
+        return subscription.isDurable() ? channel.checkMayConsume(subscription.queue()) : DONE;
     }
 
     private CompletableFuture<Void> declareQueueOf(JmsSubscription subscription) {

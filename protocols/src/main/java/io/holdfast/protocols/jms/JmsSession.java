@@ -43,7 +43,7 @@ public final class JmsSession {
         metrics = shared.metrics();
         channel = broker.newChannel(connection.consumers());
         memory = shared.memory().newShare(connection.socket()::owner);
-        declarations = new JmsDeclarations(broker, shared.gateway().catalog());
+        declarations = new JmsDeclarations(broker, channel, shared.gateway().catalog());
         connection.socket().closed().thenRunAsync(this::close, connection.loop());
     }
 
