@@ -72,16 +72,14 @@ final class ClientConnection implements Closeable {
 
     /** The next byte, or -1 if none has arrived. With TLS, only a read can tell. */
     int peek() throws IOException {
-        socket.setSoTimeout(1);
+        byte[] next = new byte[1];
         try {
             in.mark(1);
-            int next = in.read();
+            int count = read(next, 1);
             in.reset();
-            return next;
+            return count < 0 ? -1 : Byte.toUnsignedInt(next[0]);
         } catch (SocketTimeoutException e) {
             return -1;
-        } finally {
-            socket.setSoTimeout(timeoutMs);
         }
     }
 
