@@ -220,12 +220,12 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
     /** Clients flush with a PING. Later commands do not wait for its answer, so that several flushes can share one write to the disks. */
     @Override
     public void ping() {
-        CompletableFuture<Void> synced = session().synced();
-        if (synced.isDone() && clientPings == 0) {
+        CompletableFuture<Void> flushed = session().flushed();
+        if (flushed.isDone() && clientPings == 0) {
             sendPong();
             return;
         }
-        lastPong = CompletableFuture.allOf(lastPong, synced)
+        lastPong = CompletableFuture.allOf(lastPong, flushed)
                 .thenRunAsync(
                         () -> {
                             clientPings--;

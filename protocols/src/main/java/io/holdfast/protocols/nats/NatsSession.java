@@ -166,9 +166,9 @@ final class NatsSession {
         }
     }
 
-    /** See {@link RouterSession#synced}. */
-    CompletableFuture<Void> synced() {
-        return jetStream == null ? router.synced() : CompletableFuture.allOf(router.synced(), jetStream.synced());
+    /** See {@link RouterSession#flushed}. */
+    CompletableFuture<Void> flushed() {
+        return jetStream == null ? router.flushed() : CompletableFuture.allOf(router.flushed(), jetStream.synced());
     }
 
     void close() {

@@ -84,7 +84,7 @@ final class AwaitedMessages {
 
     private CompletableFuture<MessageResult> publish(RequestContext context, Supplier<Message> parser) {
         Message message;
-        CompletableFuture<Void> ready;
+        CompletableFuture<?> ready;
         try {
             message = parser.get();
             ready = ready(context, message);
@@ -123,7 +123,7 @@ final class AwaitedMessages {
     }
 
     /** Checks the message first, so that a refused one does not count for its user's limits. */
-    private CompletableFuture<Void> ready(RequestContext context, Message message) {
+    private CompletableFuture<?> ready(RequestContext context, Message message) {
         router.checkServing();
         Destination destination = destinations.of(message.subject);
         boolean hasHome = destination.home() != null;

@@ -24,6 +24,8 @@ public final class RecentMetadata {
     private static final int ATTEMPTS_TO_PROVE = 3;
 
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<Boolean> PROVEN = CompletableFuture.completedFuture(true);
+    private static final CompletableFuture<Boolean> UNPROVEN = CompletableFuture.completedFuture(false);
 
     private final Supplier<CompletableFuture<Boolean>> lease;
     private final LongSupplier nanos;
@@ -66,19 +68,17 @@ public final class RecentMetadata {
         return proof;
     }
 
-    /** Like {@link #prove}, for work that goes on without a majority. It never fails. */
-    public CompletableFuture<Void> ensure() {
-        return isBefore(provenUntilNanos) || isFailing() ? DONE : renewals.ask().exceptionally(failure -> null);
+    /** Like {@link #prove}, for work that goes on without a majority. It completes with false instead of failing. */
+    public CompletableFuture<Boolean> ensure() {
+        if (isBefore(provenUntilNanos)) {
+            return PROVEN;
+        }
+        return isBefore(failingUntilNanos) ? UNPROVEN : renewals.ask().handle((ok, failure) -> failure == null);
     }
 
     /** Whether the last successful renewal was too slow for a lease. Each proof then waits for a renewal. */
     public boolean isTooSlow() {
         return isTooSlow;
-    }
-
-    /** Whether the last attempt has failed, a short time ago. */
-    boolean isFailing() {
-        return isBefore(failingUntilNanos);
     }
 
     /** Renews in the background, because the caller will not wait for a renewal. */

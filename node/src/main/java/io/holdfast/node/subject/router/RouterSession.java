@@ -1,6 +1,7 @@
 package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.log.producer.SessionWrites;
@@ -38,6 +39,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     private final SessionWrites writes;
     private final SessionStores stores;
     private final AwaitedMessages awaited;
+    private final UnprovenMessages unproven;
     private final SessionSubscriptions subscriptions;
     private final PublisherBackpressure pauses;
 
@@ -63,6 +65,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         pauses = new PublisherBackpressure(router, contexts);
         stores = new SessionStores(router, writes);
         awaited = new AwaitedMessages(router, this, destinations, writes, stores);
+        unproven = new UnprovenMessages(router, listener);
         subscriptions = new SessionSubscriptions(router, access);
     }
 
@@ -85,16 +88,17 @@ public final class RouterSession implements PausableSender, AutoCloseable {
                 : new LiveMessage(
                         subject, message.replyTo(), record, home == null ? null : home.getName(), Origin.PUBLISHER);
         Routed routed = router.queues().route(live);
-        boolean isDurable = home != null || routed != null;
-        if (isDurable || !subject.isInbox()) {
-            CompletableFuture<Void> sure = isDurable ? router.recentMetadata.prove() : router.recentMetadata.ensure();
-            if (!stores.isReady(sure) || !destinations.areCurrent()) {
-                storeWhenSure(live, sure, isDurable);
+        if (home != null || routed != null) {
+            CompletableFuture<Void> proof = router.recentMetadata.prove();
+            if (!stores.isReady(proof) || !destinations.areCurrent()) {
+                storeWhenSure(live, proof);
             } else if (routed != null) {
                 report(subject, stores.toAll(live, home, stored, routed, result -> {}));
             } else if (home != null) {
                 storeInHome(home, subject, stored);
             }
+        } else if (!subject.isInbox()) {
+            storeIfRoutesWereOld(live);
         }
         pauses.count(destination.limited(), bytes);
         router.bus.publish(live, this, routed != null);
@@ -110,8 +114,30 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         pauses.forMemory(writes.room());
     }
 
+    /** For a message without a known home or queue. It is never refused, because live messages need no majority. */
+    private void storeIfRoutesWereOld(LiveMessage live) {
+        CompletableFuture<Boolean> proven = router.recentMetadata.ensure();
+        if (stores.isReady(proven) && destinations.areCurrent()) {
+            if (!proven.join()) {
+                unproven.add(live.subject(), destinations.image());
+            }
+            return;
+        }
+        MetadataImage routedBy = destinations.image();
+        try {
+            storeWhenSure(live, proven);
+            writes.await(proven.thenAccept(isProven -> {
+                if (!isProven) {
+                    unproven.add(live.subject(), routedBy);
+                }
+            }));
+        } catch (Refusal stoppingOrFull) {
+            unproven.add(live.subject(), routedBy);
+        }
+    }
+
     /** Live subscribers do not wait for this. The node may learn of a home or a queue meanwhile. */
-    private void storeWhenSure(LiveMessage live, CompletableFuture<Void> sure, boolean isDurable) {
+    private void storeWhenSure(LiveMessage live, CompletableFuture<?> sure) {
         Subject subject = live.subject();
         Supplier<CompletableFuture<Void>> store = () -> {
             TopicRow home = destinations.decide(subject).home();
@@ -122,13 +148,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
                     router.queues().route(live),
                     result -> {});
         };
-        try {
-            report(subject, writes.hold(live.record(), () -> stores.inOrder(sure, store)));
-        } catch (Refusal stoppingOrFull) {
-            if (isDurable) {
-                throw stoppingOrFull;
-            }
-        }
+        report(subject, writes.hold(live.record(), () -> stores.inOrder(sure, store)));
     }
 
     private void report(Subject subject, CompletableFuture<Void> stored) {
@@ -217,6 +237,11 @@ public final class RouterSession implements PausableSender, AutoCloseable {
     /** Completes when every reachable node knows the subscriptions so far, and the messages so far are stored or reported. Never fails. */
     public CompletableFuture<Void> synced() {
         return CompletableFuture.allOf(router.bus.announced(), writes.stored());
+    }
+
+    /** As {@link #synced}, for a client that takes it as the acknowledgement of its messages: it also reports {@link UnprovenMessages}. */
+    public CompletableFuture<Void> flushed() {
+        return synced().thenCompose(ok -> unproven.report());
     }
 
     /** Ends the subscriptions. Messages that were accepted are still stored. */

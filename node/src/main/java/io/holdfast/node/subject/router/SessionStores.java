@@ -33,12 +33,12 @@ final class SessionStores {
     }
 
     /** Whether {@link #inOrder} would take a step at once. */
-    boolean isReady(CompletableFuture<Void> ready) {
+    boolean isReady(CompletableFuture<?> ready) {
         return lastBegun.isDone() && ready.isDone() && !ready.isCompletedExceptionally();
     }
 
     /** Takes a step when it is ready, and the earlier ones have begun. The result fails if {@code ready} or the step does. */
-    <T> CompletableFuture<T> inOrder(CompletableFuture<Void> ready, Supplier<CompletableFuture<T>> step) {
+    <T> CompletableFuture<T> inOrder(CompletableFuture<?> ready, Supplier<CompletableFuture<T>> step) {
         CompletableFuture<CompletableFuture<T>> begun = lastBegun
                 .thenCompose(earlier -> ready)
                 .thenApply(ok -> step.get())

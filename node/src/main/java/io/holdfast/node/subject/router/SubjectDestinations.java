@@ -70,6 +70,11 @@ final class SubjectDestinations {
         return known;
     }
 
+    /** The metadata of the last call of {@link #of}. */
+    MetadataImage image() {
+        return image;
+    }
+
     /** Whether the metadata are still those of the last call of {@link #of}. */
     boolean areCurrent() {
         return image == state.image();

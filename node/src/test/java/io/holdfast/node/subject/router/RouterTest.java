@@ -29,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions on a node that checks no users. */
 class RouterTest {
@@ -233,6 +235,45 @@ class RouterTest {
         assertThat(inbox.values()).containsExactly("1", "2", "3");
         assertThat(session.synced()).isCompleted();
         assertThat(scene.notStored).isEmpty();
+    }
+
+    @Test
+    void shouldReportAtEachFlushTheMessagesWhoseDestinationsItCannotKnow() {
+        scene.isCutOff = true;
+        session.publish(message("news", "waits for the attempt"));
+        CompletableFuture<Void> flushed = session.flushed();
+        failRefreshes();
+        assertThat(flushed).isCompleted();
+        assertThat(scene.notStored)
+                .singleElement()
+                .asString()
+                .startsWith("news")
+                .contains("no majority");
+
+        session.publish(message("_INBOX.a", "is never stored"));
+        assertThat(session.flushed()).isCompleted();
+        assertThat(scene.notStored).hasSize(1);
+
+        session.publish(message("sport", "does not wait"));
+        session.publish(message("sport", "shares the report"));
+        assertThat(session.flushed()).isCompleted();
+        assertThat(scene.notStored).hasSize(2).last().asString().startsWith("sport");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportAfterTheMajorityIsBackOnlyIfTheRoutesHaveChanged(boolean hasNewHome) {
+        scene.isCutOff = true;
+        session.publish(message("news.eu", "1"));
+        failRefreshes();
+        if (hasNewHome) {
+            scene.createTopic("news", "news.*");
+        }
+        scene.isCutOff = false;
+        scene.time.pass(Duration.ofMinutes(1));
+
+        assertThat(session.flushed()).isCompleted();
+        assertThat(scene.notStored).hasSize(hasNewHome ? 1 : 0);
     }
 
     @Test
