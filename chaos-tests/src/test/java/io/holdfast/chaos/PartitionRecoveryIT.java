@@ -162,8 +162,9 @@ class PartitionRecoveryIT {
         backUp(1, backups.resolve("old")); // it has the lost records
         CommandLineRun.run(
                 1, "backup", "create", backups.resolve("old").toString(), "--any-replica", "-a", cluster.address(1));
-        CommandLineRun.run(
+        String summary = CommandLineRun.run(
                 0, "backup", "create", backups.resolve("new").toString(), "--any-replica", "-a", cluster.address(1));
+        assertThat(summary).containsPattern(" \\d{1,3} records").doesNotContainPattern("\\d{4} records");
     }
 
     private static void backUp(int exitCode, Path folder) {

@@ -83,6 +83,11 @@ public final class BackupAdmin {
         return new OffsetLookup(calls).offsets(partitions, Position.latest(), true);
     }
 
+    /** The ranges of offsets that a recovery or a restore has skipped in each partition: the first of each range, and the one after it. */
+    public List<List<Long>> skippedOffsets(List<TopicPartition> partitions) {
+        return new OffsetLookup(calls).skipped(partitions);
+    }
+
     /**
      * Reads batches from an offset on. The first batch may start before the offset. At the end of the log there are none.
      *

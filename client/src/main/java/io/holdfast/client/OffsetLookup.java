@@ -42,6 +42,12 @@ final class OffsetLookup {
                 .sum();
     }
 
+    List<List<Long>> skipped(List<TopicPartition> partitions) {
+        return lookUp(partitions, Position.latest(), true).stream()
+                .map(PartitionOffset::getSkippedList)
+                .toList();
+    }
+
     private List<PartitionOffset> lookUp(List<TopicPartition> partitions, Position at, boolean uncommitted) {
         LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
                 .setAt(CommonMessages.toProto(at))

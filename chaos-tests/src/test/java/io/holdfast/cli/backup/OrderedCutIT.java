@@ -41,8 +41,8 @@ class OrderedCutIT {
             Transaction open = producer.beginTransaction();
             open.send(record("blocked")).join();
             topics.forEach(topic -> write(client, topic));
-            OrderedCut source = new OrderedCut(
-                    client, new BatchCopier(client, BackupFolder.openFor(store, "test"), hold, 1 << 20), List.of());
+            OrderedCut source =
+                    new OrderedCut(client, new BatchCopier(client, BackupFolder.openFor(store, "test"), hold, 1 << 20));
 
             List<BackupCut.Log> logs = source.take((topic, records) -> {}).logs();
             open.commit();

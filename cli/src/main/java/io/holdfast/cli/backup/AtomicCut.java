@@ -6,7 +6,6 @@ import io.holdfast.client.BackupCut;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
@@ -73,27 +72,10 @@ final class AtomicCut implements CutSource {
         hold(false);
         for (BackupCut.Log log : cut.logs()) {
             if (!log.deleted() && log.partitions().stream().anyMatch(partition -> partition.skipped() > 0)) {
-                Deletions.skipping(() -> checkSkippedOffsets(log.topic().name()));
+                Deletions.skipping(() -> copier.checkSkippedOffsets(log.topic()));
             }
         }
         return cut;
-    }
-
-    /** The cut only counts them, so their ranges come from the description for mirrors. */
-    private void checkSkippedOffsets(String name) throws IOException {
-        MirroredTopic topic = client.mirrors().describe(name);
-        for (int p = 0; p < topic.partitions().size(); p++) {
-            TopicPartition partition = topic.status().partition(p);
-            MirroredTopic.Partition log = topic.partitions().get(p);
-            if (!log.problem().isEmpty()) {
-                throw new StaleCutException(partition + " does not answer: " + log.problem());
-            }
-            copier.checkNoRecords(
-                    partition,
-                    log.skipped().stream()
-                            .map(bound -> Math.max(log.start(), bound))
-                            .toList());
-        }
     }
 
     private BackupCut ask() {

@@ -88,7 +88,7 @@ final class BackupRun {
         int level = client.cluster().describe().featureLevel();
         List<Snapshot> earlier = folder.list();
         copyAhead(earlier);
-        try (CutSource source = fromAnyReplica ? new SurvivorCut(client, copier, earlier) : source(level, earlier)) {
+        try (CutSource source = fromAnyReplica ? new SurvivorCut(client, copier, earlier) : source(level)) {
             for (int cuts = 1; ; cuts++) {
                 try {
                     Snapshot snapshot = snapshot(source, level >= SESSIONS_LEVEL, earlier, partial, mayBePartial);
@@ -132,7 +132,7 @@ final class BackupRun {
                 .toList();
     }
 
-    private CutSource source(int level, List<Snapshot> earlier) {
+    private CutSource source(int level) {
         if (level >= AtomicCut.FEATURE_LEVEL) {
             try {
                 return new AtomicCut(client, copier);
@@ -143,7 +143,7 @@ final class BackupRun {
                 Output.error("a transaction that commits during this backup can be partial in it: " + e.getMessage());
             }
         }
-        return new OrderedCut(client, copier, earlier);
+        return new OrderedCut(client, copier);
     }
 
     /** Sessions and snapshots of groups are positions, so they precede the cut. Retained messages can be results, so they follow it. */

@@ -114,12 +114,20 @@ final class BatchCopier {
     }
 
     /**
-     * Fails if earlier backups have copied records at offsets that a recovery or a demotion has skipped since. The log ended among these offsets
-     * then, so only files that end there are read.
+     * Fails if earlier backups have copied records at offsets that a recovery or a demotion has skipped since.
      *
-     * @param skipped the first offset of each range and the offset after it, in turn
+     * @return by partition, the first offset of each skipped range and the offset after it, in turn
      */
-    void checkNoRecords(TopicPartition partition, List<Long> skipped) throws IOException {
+    List<List<Long>> checkSkippedOffsets(Topic topic) throws IOException {
+        List<List<Long>> skipped = client.backups().skippedOffsets(partitions(topic));
+        for (int p = 0; p < skipped.size(); p++) {
+            checkNoRecords(partition(topic, p), skipped.get(p));
+        }
+        return skipped;
+    }
+
+    /** The log ended among the skipped offsets when they were copied, so only files that end there are read. */
+    private void checkNoRecords(TopicPartition partition, List<Long> skipped) throws IOException {
         if (skipped.isEmpty()) {
             return;
         }
@@ -130,22 +138,6 @@ final class BatchCopier {
                     throw new IOException("use a new folder: this one has records of " + partition + " from offset "
                             + from + " on, which the cluster has lost or discarded. A restore would bring them back");
                 }
-            }
-        }
-    }
-
-    /** Like {@link #checkNoRecords} for the last offset of an earlier backup, if the skipped ranges are unknown. */
-    void checkNotDropped(TopicPartition partition, long offset) throws IOException {
-        try {
-            StoredBatches read = client.backups().read(partition, offset, offset + 1, 1);
-            if (read.nextOffset() > offset
-                    && read.batches().stream()
-                            .allMatch(batch -> new RecordBatch(batch.bytes()).baseOffset() > offset)) {
-                checkNoRecords(partition, List.of(offset, offset + 1));
-            }
-        } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.OFFSET_OUT_OF_RANGE) {
-                throw e;
             }
         }
     }

@@ -16,7 +16,6 @@ import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.Topic;
-import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,24 +47,15 @@ final class OrderedCut implements CutSource {
 
     private final HoldfastClient client;
     private final BatchCopier copier;
-    private final Map<TopicPartition, Long> earlierEnds = new HashMap<>();
+    /** By the id of a topic, from {@link BatchCopier#checkSkippedOffsets}. */
+    private final Map<Long, List<List<Long>>> skipped = new HashMap<>();
+
     private int cuts;
     private long endsNanos;
 
-    /** @param earlier the backups in the folder */
-    OrderedCut(HoldfastClient client, BatchCopier copier, List<Snapshot> earlier) {
+    OrderedCut(HoldfastClient client, BatchCopier copier) {
         this.client = client;
         this.copier = copier;
-        earlier.forEach(backup -> backup.topics().forEach(topic -> {
-            for (int p = 0; p < topic.partitions().size(); p++) {
-                earlierEnds.merge(topic.partition(p), topic.partitions().get(p).end(), Math::max);
-            }
-        }));
-    }
-
-    /** Where the partition ends in the earlier backups. */
-    long earlierEnd(TopicPartition partition) {
-        return earlierEnds.getOrDefault(partition, 0L);
     }
 
     @Override
@@ -146,7 +136,7 @@ final class OrderedCut implements CutSource {
                 .toList();
     }
 
-    private BackupCut.Log log(Topic topic, List<Long> starts) throws StaleCutException {
+    private BackupCut.Log log(Topic topic, List<Long> starts) throws IOException {
         List<PartitionDescription> routes = client.topics().partitions(topic.name());
         List<Long> ends = client.backups().highWatermarks(BatchCopier.partitions(topic));
         List<BackupCut.Partition> partitions = new ArrayList<>();
@@ -159,6 +149,7 @@ final class OrderedCut implements CutSource {
             partitions.add(new BackupCut.Partition(
                     start, Math.max(start, ends.get(p)), 0, keys, List.of(), List.of(), BackupCut.Schedule.EMPTY));
         }
+        skipped.put(topic.id(), copier.checkSkippedOffsets(topic));
         return new BackupCut.Log(topic, partitions, false);
     }
 
@@ -168,18 +159,24 @@ final class OrderedCut implements CutSource {
         TopicPartition source = BatchCopier.partition(log.topic(), partition);
         try {
             awaitStable(source, cut.end());
-            long last = earlierEnd(source) - 1;
-            TopicConfig config = log.topic().config();
-            if (config.compaction() == null && config.stream() == null && last >= cut.start() && last < cut.end()) {
-                copier.checkNotDropped(source, last);
-            }
-            return copyWithSuccessors(source, new Range(cut.start(), cut.end()), compactAfter(log.topic()));
+            Range copied = copyWithSuccessors(source, new Range(cut.start(), cut.end()), compactAfter(log.topic()));
+            return withSkipped(
+                    copied,
+                    Objects.requireNonNull(skipped.get(log.topic().id())).get(partition));
         } catch (HoldfastException e) {
             if (!Deletions.explain(e)) {
                 throw e;
             }
             return null;
         }
+    }
+
+    private static Range withSkipped(Range range, List<Long> bounds) {
+        long count = 0;
+        for (int i = 0; i < bounds.size(); i += 2) {
+            count += Math.max(0, Math.min(range.end(), bounds.get(i + 1)) - Math.max(range.start(), bounds.get(i)));
+        }
+        return new Range(range.start(), range.end(), count, null);
     }
 
     private void awaitStable(TopicPartition source, long end) throws IOException {

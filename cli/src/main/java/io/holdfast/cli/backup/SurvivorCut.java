@@ -8,8 +8,10 @@ import io.holdfast.client.Position;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +22,19 @@ import org.jspecify.annotations.Nullable;
 final class SurvivorCut implements CutSource {
     private final HoldfastClient client;
     private final OrderedCut ordered;
+    private final Map<TopicPartition, Long> earlierEnds = new HashMap<>();
 
     private final Set<String> lacks = new LinkedHashSet<>();
 
     /** @param earlier the backups in the folder */
     SurvivorCut(HoldfastClient client, BatchCopier copier, List<Snapshot> earlier) {
         this.client = client;
-        this.ordered = new OrderedCut(client, copier, earlier);
+        this.ordered = new OrderedCut(client, copier);
+        earlier.forEach(backup -> backup.topics().forEach(topic -> {
+            for (int p = 0; p < topic.partitions().size(); p++) {
+                earlierEnds.merge(topic.partition(p), topic.partitions().get(p).end(), Math::max);
+            }
+        }));
         noteUnreadable();
     }
 
@@ -52,7 +60,7 @@ final class SurvivorCut implements CutSource {
         for (int p = 0; p < names.size(); p++) {
             BackupCut.Partition whole = log.partitions().get(p);
             long end = Math.max(whole.start(), Math.min(whole.end(), stable.get(p)));
-            if (end < ordered.earlierEnd(names.get(p))) { // a restore takes the last backup
+            if (end < earlierEnds.getOrDefault(names.get(p), 0L)) { // a restore takes the last backup
                 throw new IOException("use a new folder: an earlier backup in this one has more of " + names.get(p)
                         + " than the survivors");
             }

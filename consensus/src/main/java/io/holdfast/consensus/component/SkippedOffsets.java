@@ -50,6 +50,14 @@ public final class SkippedOffsets {
         return ranges;
     }
 
+    /** The parts of the ranges that lie in [from, until). */
+    public SkippedOffsets between(long from, long until) {
+        return new SkippedOffsets(ranges.stream()
+                .filter(range -> Math.max(from, range.from()) < Math.min(until, range.until()))
+                .map(range -> new OffsetRange(Math.max(from, range.from()), Math.min(until, range.until())))
+                .toList());
+    }
+
     /** How many offsets in [from, until) were skipped. */
     public long within(long from, long until) {
         long skipped = 0;

@@ -13,6 +13,8 @@ class SkippedOffsetsTest {
         assertThat(skipped.used(0, 203)).isEqualTo(18);
         assertThat(skipped.used(50, 150)).isEqualTo(5);
         assertThat(skipped.used(150, 50)).isZero();
+        assertThat(skipped.between(50, 150).bounds()).containsExactly(50L, 100L, 105L, 150L);
+        assertThat(skipped.between(100, 105).bounds()).isEmpty();
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
@@ -302,9 +303,12 @@ public final class LogOperations {
 
     private PartitionOffset.Builder offsetIn(PartitionReplica replica, LookupOffsetsRequest request) {
         long offset = reads.startOffset(replica, request.getAt(), Isolation.of(request.getUncommitted()));
+        long start = replica.log().startOffset();
+        SkippedOffsets skipped = replica.log().skipped().between(start, offset);
         return PartitionOffset.newBuilder()
                 .setOffset(offset)
-                .setSkippedBefore(replica.log().skipped().within(replica.log().startOffset(), offset));
+                .setSkippedBefore(skipped.within(start, offset))
+                .addAllSkipped(skipped.bounds());
     }
 
     private static LookupOffsetsResponse found(TopicPartition partition, PartitionOffset.Builder offset) {
