@@ -17,6 +17,7 @@ import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.consensus.component.SkippedOffsets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,23 +161,16 @@ final class OrderedCut implements CutSource {
         try {
             awaitStable(source, cut.end());
             Range copied = copyWithSuccessors(source, new Range(cut.start(), cut.end()), compactAfter(log.topic()));
-            return withSkipped(
-                    copied,
-                    Objects.requireNonNull(skipped.get(log.topic().id())).get(partition));
+            List<Long> bounds =
+                    Objects.requireNonNull(skipped.get(log.topic().id())).get(partition);
+            long count = SkippedOffsets.of(bounds).within(copied.start(), copied.end());
+            return new Range(copied.start(), copied.end(), count, null);
         } catch (HoldfastException e) {
             if (!Deletions.explain(e)) {
                 throw e;
             }
             return null;
         }
-    }
-
-    private static Range withSkipped(Range range, List<Long> bounds) {
-        long count = 0;
-        for (int i = 0; i < bounds.size(); i += 2) {
-            count += Math.max(0, Math.min(range.end(), bounds.get(i + 1)) - Math.max(range.start(), bounds.get(i)));
-        }
-        return new Range(range.start(), range.end(), count, null);
     }
 
     private void awaitStable(TopicPartition source, long end) throws IOException {
