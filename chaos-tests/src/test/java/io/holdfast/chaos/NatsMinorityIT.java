@@ -15,14 +15,12 @@ class NatsMinorityIT {
 
     @AfterEach
     void disconnect() throws InterruptedException {
-
         nats.close();
     }
 
     @Test
     void shouldDeliverLiveAndGiveTheFlushAnError() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.NATS))) {
-
             cluster.stop(1);
             cluster.stop(2);
 
