@@ -30,7 +30,7 @@ class NatsMinorityIT {
             connection.publish("meter.a", new byte[] {7});
             connection.flush(PATIENCE);
 
-            assertThat(nats.nextError()).contains("meter.a", "no majority");
+            assertThat(nats.nextError()).contains("meter.a", "lack of a majority");
             assertThat(NatsClients.next(live).getData()).containsExactly(7);
             cluster.passed();
         }

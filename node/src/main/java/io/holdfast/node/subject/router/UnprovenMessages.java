@@ -75,7 +75,7 @@ final class UnprovenMessages {
     private static Refusal refusal() {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_UNAVAILABLE,
-                "repeat the messages since the last flush if they need a topic or a bound queue: this node had no majority,"
-                        + " so it may not have known all queues and topics");
+                "repeat the messages since the last flush if they need a topic or a bound queue: this node could not prove"
+                        + " that it knew all queues and topics, usually for lack of a majority");
     }
 }
