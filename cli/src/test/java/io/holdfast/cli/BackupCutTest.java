@@ -209,6 +209,8 @@ class BackupCutTest {
 
     @Test
     void shouldRelayTheRecordsThatWaitedForAQueue() {
+        // Their settings are restored first, which gives the relay time to run during the restore.
+        IntStream.range(0, 30).forEach(i -> client.topics().create("earlier-" + i, 1, 1));
         StoredRelay relay = new StoredRelay(client);
         relay.writeFirst();
         relay.writeSecond();
@@ -217,6 +219,21 @@ class BackupCutTest {
         restore(folder);
 
         relay.assertAllArrive();
+    }
+
+    @Test
+    void shouldRelayRestoredRecordsThatTheRelayHasPassed() {
+        client.topics().create("ticks", TopicConfig.builder().subjects("tick.>").build());
+        QueueLeases bound = queue("bound", Map.of());
+        client.exchanges().bind(Binding.toQueue("amq.topic", "bound", "tick.#"));
+        try (Producer producer = client.newProducer()) {
+            producer.send(record("ticks", "a").withSubject("tick.a")).join();
+        }
+        lease(bound);
+
+        client.backups().cuts().restoreUnrelayed(TopicPartition.of("ticks", 0), List.of(0L, 1L));
+
+        assertThat(text(lease(bound))).isEqualTo("a");
     }
 
     @Test

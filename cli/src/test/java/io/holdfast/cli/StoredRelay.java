@@ -47,9 +47,9 @@ record StoredRelay(HoldfastClient client) {
         QueueLeases leases = client.queueLeases("narrow", "declared", "worker");
         Set<String> arrived = new HashSet<>();
         while (arrived.size() < 3) {
-            for (QueueLeases.Leased leased : leases.poll(1, Duration.ofSeconds(20), Duration.ofHours(1))) {
-                arrived.add(new String(leased.record().value(), UTF_8));
-            }
+            List<QueueLeases.Leased> next = leases.poll(1, Duration.ofSeconds(30), Duration.ofHours(1));
+            assertThat(next).as("the record after %s", arrived).hasSize(1);
+            arrived.add(new String(next.get(0).record().value(), UTF_8));
         }
         assertThat(arrived).containsExactlyInAnyOrder("queued", "in the checkpoint", "in the log");
     }

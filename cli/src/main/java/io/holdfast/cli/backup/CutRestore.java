@@ -1,6 +1,7 @@
 package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
+import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
@@ -65,6 +66,10 @@ final class CutRestore {
         }
     }
 
+    boolean hasUnrelayed(TopicPart topic) {
+        return cut.unrelayed().stream().anyMatch(one -> one.topic().equals(topic.name()));
+    }
+
     boolean isDeleted(QueueGroupPart group) {
         return cut.isDeleted(group);
     }
@@ -84,7 +89,7 @@ final class CutRestore {
 
     /**
      * Restores what refers to other topics and groups, so only with the whole cluster. Otherwise a waiting letter is an unsettled record.
-     * Call it after all groups and bindings, and before the topics get their retention.
+     * Call it after all groups, bindings and subjects, and before the topics get their retention.
      */
     void restoreRest(GroupRestore groups) {
         if (!choice.isWhole()) {

@@ -112,17 +112,17 @@ final class RestoreRun {
         if (choice.isWhole()) {
             groups.restoreConsumerGroups(ends);
         }
-        cut.restoreRest(groups);
-        for (TopicPart topic : choice.parts()) {
-            List<String> subjects = topics.config(topic).subjects();
-            if (!subjects.isEmpty() && choice.records().scheduled().containsKey(topic.name())) {
-                // An overdue record is appended at once. It reaches bound queues only if its topic lists the subject.
-                groups.attempt(
-                        "the subjects of topic " + topic.name(),
-                        List.of(),
-                        () -> client.topics().update(topic.name(), config -> config.subjects(subjects)));
-                restoreScheduled(topic, groups);
+        List<TopicPart> homes = choice.parts().stream()
+                .filter(topic -> !topics.config(topic).subjects().isEmpty())
+                .toList();
+        for (TopicPart topic : homes) {
+            if (cut.hasUnrelayed(topic) || choice.records().scheduled().containsKey(topic.name())) {
+                restoreSubjects(topic, groups);
             }
+        }
+        cut.restoreRest(groups);
+        for (TopicPart topic : homes) {
+            restoreScheduled(topic, groups);
         }
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
             groups.restoreSettings(choice.newName(topic.name()), topics.config(topic));
@@ -130,6 +130,15 @@ final class RestoreRun {
         groups.resumeQueueGroups();
         cut.deleteTopics(groups);
         groups.checkComplete();
+    }
+
+    /** Unrelayed and overdue records set out at once. They reach bound queues only if their topic lists their subjects by then. */
+    private void restoreSubjects(TopicPart topic, GroupRestore groups) {
+        List<String> subjects = topics.config(topic).subjects();
+        groups.attempt(
+                "the subjects of topic " + topic.name(),
+                List.of(),
+                () -> client.topics().update(topic.name(), config -> config.subjects(subjects)));
     }
 
     /** A scheduled record may be older than a lowered limit. So the topic gets the largest message size if a record needs it. */

@@ -10,12 +10,18 @@ import io.holdfast.internal.v1.RelayedCommand;
 import io.holdfast.storage.log.OffsetRange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** The records of a replica that its leader relays to the AMQP queues of their subjects, because their publishers do not. Any thread. */
 public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComponent {
     private volatile Supplier<Scope> scope = () -> Scope.NONE;
     private volatile boolean isBlocked;
+
+    /** Guarded by this object. */
+    private long restoresBegun;
+
+    private final AtomicLong restoresEnded = new AtomicLong();
 
     /** Which new batches are relayed. */
     public enum Scope {
@@ -58,8 +64,20 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
         return replica().ask(RelayTable.TYPE, table -> table.from(from, rangesMax));
     }
 
-    /** Proposes to forget the records before an offset. Repeat it until {@link #needed} shows that. */
-    public void finish(long beforeOffset) {
+    /** Changes with each {@link #restore}, whose ranges can lie before the offset that a relay has reached. */
+    public long generation() {
+        return restoresEnded.get();
+    }
+
+    /**
+     * Proposes to forget the records before an offset. Repeat it until {@link #needed} shows that.
+     *
+     * @param generation in which the caller has begun to read the ranges. Nothing happens during or after a later restore
+     */
+    public synchronized void finish(long beforeOffset, long generation) {
+        if (generation != restoresBegun) {
+            return;
+        }
         replica()
                 .proposeQuietly(
                         RelayTable.TYPE,
@@ -69,12 +87,14 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
     }
 
     /** Adds unfinished ranges from a backup: the first offset of each and the offset after it, in turn. The replica must be open. */
-    public CompletableFuture<?> restore(List<Long> bounds) {
-        return replica()
+    public synchronized CompletableFuture<?> restore(List<Long> bounds) {
+        CompletableFuture<?> applied = replica()
                 .propose(
                         RelayTable.TYPE,
                         RelayedCommand.newBuilder().addAllRestoredBounds(bounds).build(),
                         Empty.parser());
+        restoresBegun++;
+        return applied.whenComplete((reply, failure) -> restoresEnded.incrementAndGet());
     }
 
     /** Whether the leader waits for a queue that is full or does not answer. */

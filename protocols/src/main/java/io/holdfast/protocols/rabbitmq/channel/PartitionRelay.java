@@ -37,6 +37,7 @@ final class PartitionRelay {
     private final SubjectRoutes routes;
     private final PartitionReplica replica;
     private final long term;
+    private final long generation;
     private final Executor thread;
     private final Runnable stepSoon;
 
@@ -74,14 +75,17 @@ final class PartitionRelay {
         this.routes = routes;
         this.replica = replica;
         term = replica.group().term();
+        generation = replica.relay().generation();
         thread = MoreExecutors.newSequentialExecutor(parts.node().executor());
         stepSoon = ThreadPools.coalescing(thread, () -> step(false));
     }
 
+    /** A restore of ranges ends it too, so that a new one begins at their first record. */
     boolean hasEnded() {
         return !replica.isOpen()
                 || !replica.group().isLeader()
-                || replica.group().term() != term;
+                || replica.group().term() != term
+                || replica.relay().generation() != generation;
     }
 
     /** Call when the partition has new records, and when the term has ended. */
@@ -132,7 +136,7 @@ final class PartitionRelay {
             passed.values().forEach(wait -> wait.complete(null));
             passed.clear();
             if (saves && lowest(cursors()) > replica.relay().needed()) {
-                replica.relay().finish(lowest(cursors()));
+                replica.relay().finish(lowest(cursors()), generation);
             }
         } catch (Refusal notLeading) {
             waits.values().forEach(wait -> wait.completeExceptionally(notLeading));
