@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.log.LogServices;
@@ -23,6 +24,7 @@ public record CoreServices(
         NodeContext node,
         GatewayContext gateway,
         LogServices log,
+        DeletionGate deletions,
         ConsumerGroupServices consumerGroups,
         QueueServices queueGroups,
         ImagePolicies policies,

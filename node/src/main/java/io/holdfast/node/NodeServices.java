@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.admin.AdminServices;
+import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
 import io.holdfast.node.backup.MirrorServices;
@@ -82,15 +83,9 @@ final class NodeServices {
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
+        DeletionGate deletions = new RelayWait(node);
         steps.started(
-                "admin",
-                new AdminServices(
-                        node,
-                        log.appends(),
-                        groups.metadata,
-                        base.channels,
-                        base.disk,
-                        new RelayWait(node)::beforeDeleting));
+                "admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk, deletions));
         RecoveryServices.add(
                 node,
                 base.identity.self(),
@@ -139,6 +134,7 @@ final class NodeServices {
                 node,
                 new GatewayContext(node, operations, router),
                 log,
+                deletions,
                 consumerGroups,
                 queueGroups,
                 groups.policies,

@@ -20,10 +20,13 @@ import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
+import io.holdfast.v1.DeleteQueueRequest;
 import io.holdfast.v1.DeleteTopicRequest;
+import io.holdfast.v1.ExchangeServiceGrpc;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.nats.client.Connection;
 import io.netty.handler.codec.mqtt.MqttProperties;
@@ -298,24 +301,47 @@ class DurableDestinationsIT {
 
     @Test
     void shouldKeepAHomeByNameWhileAFullQueueLacksItsRecords() throws Exception {
-        client.topics().create("memos", 1, 3);
+        client.topics().create("memos", 1, 1);
         bind("tray", "memos", ROOM_FOR_ONE);
         try (Device device = device("typist")) {
             device.publish(2, "memos=0", "memos=1");
         }
-        int leader = cluster.leaderOf(client, "memos", 0);
+        int withoutReplica = cluster.leaderOf(client, "memos", 0) % 3 + 1;
         await(
                 "both records",
                 PATIENCE,
                 () -> client.topics().offsets("memos", Position.latest()).equals(List.of(2L)));
 
-        assertThatThrownBy(() -> TopicServiceGrpc.newBlockingStub(cluster.channel(leader))
+        assertThatThrownBy(() -> TopicServiceGrpc.newBlockingStub(cluster.channel(withoutReplica))
                         .deleteTopic(
                                 DeleteTopicRequest.newBuilder().setName("memos").build()))
                 .hasMessageContaining("bound queues");
 
         assertThat(List.of(next("tray"), next("tray"))).containsExactly("memos=0", "memos=1");
         client.topics().delete("memos");
+    }
+
+    @Test
+    void shouldKeepAQueueThatIsAHomeWhileAFullQueueLacksItsRecords() throws Exception {
+        client.exchanges().declare(QueueDeclaration.of("drafts"));
+        bind("folder", "drafts", ROOM_FOR_ONE);
+        try (Device device = device("author")) {
+            device.publish(2, "drafts=0", "drafts=1");
+        }
+        await(
+                "both records",
+                PATIENCE,
+                () -> client.topics().offsets("drafts", Position.latest()).equals(List.of(2L)));
+
+        assertThatThrownBy(() -> ExchangeServiceGrpc.newBlockingStub(cluster.channel(1))
+                        .deleteQueue(DeleteQueueRequest.newBuilder()
+                                .setNamespace("/")
+                                .setName("drafts")
+                                .build()))
+                .hasMessageContaining("bound queues");
+
+        assertThat(List.of(next("folder"), next("folder"))).containsExactly("drafts=0", "drafts=1");
+        client.exchanges().deleteQueue("/", "drafts", false, false);
     }
 
     @Test

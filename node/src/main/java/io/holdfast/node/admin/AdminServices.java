@@ -4,9 +4,6 @@ import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.RequestContext;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 
 /** Adds the services for topics, routes and the cluster. */
 public final class AdminServices implements AutoCloseable {
@@ -18,9 +15,9 @@ public final class AdminServices implements AutoCloseable {
             MetadataReplica metadata,
             NodeChannels channels,
             DiskFacts disk,
-            BiFunction<RequestContext, String, CompletableFuture<Void>> beforeDeleting) {
+            DeletionGate deletions) {
         engine = new EngineWatch(node, disk);
-        node.api().add(new TopicOperations(node, appends, beforeDeleting).service());
+        node.api().add(new TopicOperations(node, appends, deletions).service());
         node.api().add(new RouteOperations(node).service());
         node.api().add(new ClusterOperations(node, metadata, channels, disk, engine).service());
     }

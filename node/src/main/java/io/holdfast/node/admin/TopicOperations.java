@@ -54,7 +54,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 
 /** The operations of TopicService. The metadata group changes topics; this node answers questions from its copy. */
 public final class TopicOperations {
@@ -72,13 +71,10 @@ public final class TopicOperations {
     private final StateMemory memory;
     private final TopicUpdates updates;
     /** Completes when the topic with a name may be deleted. */
-    private final BiFunction<RequestContext, String, CompletableFuture<Void>> beforeDeleting;
+    private final DeletionGate deletions;
 
-    TopicOperations(
-            NodeContext node,
-            AppendValidator appends,
-            BiFunction<RequestContext, String, CompletableFuture<Void>> beforeDeleting) {
-        this.beforeDeleting = beforeDeleting;
+    TopicOperations(NodeContext node, AppendValidator appends, DeletionGate deletions) {
+        this.deletions = deletions;
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
@@ -264,7 +260,7 @@ public final class TopicOperations {
 
     private CompletableFuture<DeleteTopicResponse> deleteTopic(RequestContext context, DeleteTopicRequest request) {
         checkIdentity(request);
-        return beforeDeleting.apply(context, request.getName()).thenCompose(ok -> delete(context, request));
+        return deletions.beforeDeleting(context, request.getName()).thenCompose(ok -> delete(context, request));
     }
 
     private void checkIdentity(DeleteTopicRequest request) {

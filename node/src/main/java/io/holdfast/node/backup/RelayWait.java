@@ -12,6 +12,8 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.CutEndRequest;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.admin.DeletionGate;
+import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -21,12 +23,12 @@ import io.holdfast.v1.PartitionCut;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Keeps a topic from being deleted before its records have reached the queues that are bound to their subjects. Any thread. */
-public final class RelayWait {
+public final class RelayWait implements DeletionGate {
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final NodeContext node;
@@ -38,6 +40,7 @@ public final class RelayWait {
     }
 
     /** Completes when the relay has passed all records that are acknowledged now. Fails after half of the time that the request has. */
+    @Override
     public CompletableFuture<Void> beforeDeleting(RequestContext context, String name) {
         TopicRow known = node.state().image().topic(name);
         if (known != null && !isRelayed(known)) {
@@ -60,17 +63,12 @@ public final class RelayWait {
         return (SubjectHomes.storesSubjects(topic) || isRelayedByName(topic)) && !Mirrors.isReadOnly(topic);
     }
 
-    /**
-     * Any topic can be the home of its name, and asking the leaders would activate all its partitions. So only open local replicas tell. A
-     * topic whose subjects were removed gives its records up.
-     */
+    /** Only the sessions of MQTT leave records for the relay in a home by name. A topic whose subjects were removed gives its records up. */
     private boolean isRelayedByName(TopicRow topic) {
+        MetadataImage image = node.state().image();
         return topic.getEndedClaimsCount() == 0
-                && IntStream.range(0, topic.getAssignmentsCount())
-                        .mapToObj(partition -> node.state().replica(MetadataImage.group(topic, partition)))
-                        .anyMatch(replica -> replica != null
-                                && node.state().openReplicas().contains(replica)
-                                && replica.relay().isActive());
+                && image.topic(SystemTopics.SESSIONS) != null
+                && image.homes().byName(topic.getName()) != null;
     }
 
     private static boolean hasBindings(MetadataImage image) {
@@ -82,9 +80,17 @@ public final class RelayWait {
 
     private CompletableFuture<Void> await(TopicRow topic, Duration patience) {
         RequestContext own = node.ownRequest().withDeadline(patience);
-        return EachPartition.run(Stream.of(topic), node.executor(), partition -> passed(own, partition))
+        AtomicBoolean mayHaveRecords = new AtomicBoolean(SubjectHomes.storesSubjects(topic));
+        return EachPartition.run(
+                        Stream.of(topic),
+                        node.executor(),
+                        partition -> passed(own, partition, () -> mayHaveRecords.set(true)))
                 .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionally(failure -> {
+                    if (!mayHaveRecords.get()) {
+                        return null; // nearly every topic is a home by name, and one without leaders must remain
+                                     // deletable
+                    }
                     throw Refusal.later(
                             ErrorReason.ERROR_REASON_UNAVAILABLE,
                             "try again when its partitions have leaders and the queues have room or are unbound, or remove its subjects to give the records up: topic '"
@@ -94,7 +100,7 @@ public final class RelayWait {
     }
 
     /** Asks until the deadline. The first answer fixes the end, so later records do not prolong the wait. */
-    private CompletableFuture<Void> passed(RequestContext context, GroupId partition) {
+    private CompletableFuture<Void> passed(RequestContext context, GroupId partition, Runnable ifBehind) {
         CutEndRequest request = CutEndRequest.newBuilder()
                 .setTopicId(partition.topicId())
                 .setPartition(partition.partition())
@@ -108,6 +114,7 @@ public final class RelayWait {
                             PartitionCut cut = answer.getPartition();
                             long until = end.accumulateAndGet(cut.getEndOffset(), Math::min);
                             if (cut.getUnrelayedCount() > 0 && cut.getUnrelayed(0) < until) {
+                                ifBehind.run();
                                 throw behind;
                             }
                         }),

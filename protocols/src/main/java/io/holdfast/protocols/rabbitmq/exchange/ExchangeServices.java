@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.exchange;
 
+import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Operation;
@@ -25,13 +26,14 @@ public final class ExchangeServices implements AutoCloseable {
     public ExchangeServices(
             NodeContext node,
             Topology topology,
+            DeletionGate deletions,
             QueueReader logged,
             QueueReader temporary,
             BiFunction<DeclaredQueue, Duration, CompletableFuture<Duration>> expire) {
         this.node = node;
         this.topology = topology;
         this.exchanges = new ExchangeChanges(node, topology);
-        this.queues = new QueueChanges(node, topology, logged, temporary);
+        this.queues = new QueueChanges(node, topology, deletions, logged, temporary);
         this.lifetimes = new QueueLifetimes(node, topology, expire);
     }
 

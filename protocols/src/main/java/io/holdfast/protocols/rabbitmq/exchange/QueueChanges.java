@@ -9,6 +9,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.request.AccessControl;
@@ -47,15 +48,18 @@ final class QueueChanges {
     private final AccessControl access;
     private final Topology topology;
     private final TopologyChanges changes;
+    private final DeletionGate deletions;
     private final QueueReader logged;
     private final QueueReader temporary;
     private final SecureRandom random = new SecureRandom();
 
-    QueueChanges(NodeContext node, Topology topology, QueueReader logged, QueueReader temporary) {
+    QueueChanges(
+            NodeContext node, Topology topology, DeletionGate deletions, QueueReader logged, QueueReader temporary) {
         this.node = node;
         this.access = node.access();
         this.topology = topology;
         this.changes = topology.changes();
+        this.deletions = deletions;
         this.logged = logged;
         this.temporary = temporary;
     }
@@ -238,7 +242,10 @@ final class QueueChanges {
             if (conditions.planOnly) {
                 return CompletableFuture.completedFuture(counts.getReady());
             }
-            return close(context, queue, conditions)
+            CompletableFuture<Void> allowed = queue.hasLogged()
+                    ? deletions.beforeDeleting(context, queue.getLogged().getTopic())
+                    : CompletableFuture.completedFuture(null);
+            return allowed.thenCompose(ok -> close(context, queue, conditions))
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)
