@@ -1,7 +1,6 @@
 package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
-import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
@@ -64,10 +63,6 @@ final class CutRestore {
             }
             return false; // the restore of a topic needs no permission on the cluster
         }
-    }
-
-    boolean hasUnrelayed(TopicPart topic) {
-        return cut.unrelayed().stream().anyMatch(one -> one.topic().equals(topic.name()));
     }
 
     boolean isDeleted(QueueGroupPart group) {

@@ -115,11 +115,7 @@ final class RestoreRun {
         List<TopicPart> homes = choice.parts().stream()
                 .filter(topic -> !topics.config(topic).subjects().isEmpty())
                 .toList();
-        for (TopicPart topic : homes) {
-            if (cut.hasUnrelayed(topic) || choice.records().scheduled().containsKey(topic.name())) {
-                restoreSubjects(topic, groups);
-            }
-        }
+        homes.forEach(topic -> restoreSubjects(topic, groups));
         cut.restoreRest(groups);
         for (TopicPart topic : homes) {
             restoreScheduled(topic, groups);
@@ -132,7 +128,7 @@ final class RestoreRun {
         groups.checkComplete();
     }
 
-    /** Unrelayed and overdue records set out at once. They reach bound queues only if their topic lists their subjects by then. */
+    /** Waiting dead letters, and unrelayed or overdue records, are sent as soon as they are restored. Their routes depend on the subjects. */
     private void restoreSubjects(TopicPart topic, GroupRestore groups) {
         List<String> subjects = topics.config(topic).subjects();
         groups.attempt(
