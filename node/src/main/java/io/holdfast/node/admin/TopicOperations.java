@@ -70,7 +70,6 @@ public final class TopicOperations {
     private final Limits limits;
     private final StateMemory memory;
     private final TopicUpdates updates;
-    /** Completes when the topic with a name may be deleted. */
     private final DeletionGate deletions;
 
     TopicOperations(NodeContext node, AppendValidator appends, DeletionGate deletions) {

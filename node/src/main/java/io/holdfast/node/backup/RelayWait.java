@@ -87,9 +87,9 @@ public final class RelayWait implements DeletionGate {
                         partition -> passed(own, partition, () -> mayHaveRecords.set(true)))
                 .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionally(failure -> {
+                    // Nearly every topic is a home by name, and one without leaders must remain deletable.
                     if (!mayHaveRecords.get()) {
-                        return null; // nearly every topic is a home by name, and one without leaders must remain
-                                     // deletable
+                        return null;
                     }
                     throw Refusal.later(
                             ErrorReason.ERROR_REASON_UNAVAILABLE,
