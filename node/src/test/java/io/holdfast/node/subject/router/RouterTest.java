@@ -248,7 +248,7 @@ class RouterTest {
                 .singleElement()
                 .asString()
                 .startsWith("news")
-                .contains("no majority");
+                .contains("lack of a majority");
 
         session.publish(message("_INBOX.a", "is never stored"));
         assertThat(session.flushed()).isCompleted();
