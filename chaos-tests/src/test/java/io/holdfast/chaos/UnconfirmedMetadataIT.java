@@ -10,6 +10,7 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.ReadMode;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
@@ -38,6 +39,7 @@ class UnconfirmedMetadataIT extends HealthyCluster {
     static void start() throws IOException {
         share(3, List.of());
         client.topics().create(TOPIC, 1, 1);
+        client.queueGroups().create(TOPIC, "workers", QueueGroupConfig.builder().build());
         try (Producer producer = client.newProducer()) {
             producer.send(ProducerRecord.of(TOPIC, null, "first".getBytes(UTF_8)))
                     .join();
@@ -70,6 +72,12 @@ class UnconfirmedMetadataIT extends HealthyCluster {
     void shouldRefuseToListWhatABackupMustHave() {
         assertRefused(alone -> alone.backups().topics());
         assertRefused(alone -> alone.backups().queueGroups());
+    }
+
+    @Test
+    void shouldRefuseToCallSettingsUnchanged() {
+        assertRefused(alone -> alone.queueGroups().update(TOPIC, "workers", config -> config.paused(false)));
+        assertRefused(alone -> alone.topics().update(TOPIC, config -> config.partitions(1)));
     }
 
     @Test

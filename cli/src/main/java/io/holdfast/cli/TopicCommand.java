@@ -49,10 +49,9 @@ final class TopicCommand extends CommandGroup {
                     @Nullable
                     Integer replicas,
             @Mixin TopicOptions options) {
-        TopicConfig config = options.applyTo(TopicConfig.builder()
-                .partitions(partitions)
-                .replicas(replicas == null ? 0 : replicas)
-                .build());
+        TopicConfig config = options.applyTo(
+                        TopicConfig.builder().partitions(partitions).replicas(replicas == null ? 0 : replicas))
+                .build();
         try (HoldfastClient client = connect.connect()) {
             Topic created = client.topics().create(topic, config);
             Output.line("created " + created.name() + ": " + created.config().partitions() + " partitions, "
@@ -86,18 +85,18 @@ final class TopicCommand extends CommandGroup {
                     Integer replicas,
             @Mixin TopicOptions options) {
         try (HoldfastClient client = connect.connect()) {
-            TopicConfig before = client.topics().get(topic).config();
-            TopicConfig.Builder config = options.applyTo(before).toBuilder();
-            if (config.build().partitioner() != before.partitioner()) {
-                throw new ConfigException("create a new topic for another partitioner: it cannot be changed");
-            }
-            if (partitions != null) {
-                config.partitions(partitions);
-            }
-            if (replicas != null) {
-                config.replicas(replicas);
-            }
-            Topic updated = client.topics().update(topic, config.build());
+            Topic updated = client.topics().update(topic, config -> {
+                TopicConfig before = config.build();
+                if (options.applyTo(config).build().partitioner() != before.partitioner()) {
+                    throw new ConfigException("create a new topic for another partitioner: it cannot be changed");
+                }
+                if (partitions != null) {
+                    config.partitions(partitions);
+                }
+                if (replicas != null) {
+                    config.replicas(replicas);
+                }
+            });
             Output.line(topic + ": " + updated.config().partitions() + " partitions, "
                     + updated.config().replicas() + " replicas" + TopicOptions.text(updated.config()));
         }

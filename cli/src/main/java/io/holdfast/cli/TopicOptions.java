@@ -212,8 +212,8 @@ public final class TopicOptions {
     @Nullable
     Long retainPerSubject;
 
-    TopicConfig applyTo(TopicConfig before) {
-        TopicConfig.Builder config = before.toBuilder();
+    TopicConfig.Builder applyTo(TopicConfig.Builder config) {
+        TopicConfig before = config.build();
         applyToNewRecords(config);
         if (retainFor != null) {
             if (retainFor.isZero()) {
@@ -246,11 +246,12 @@ public final class TopicOptions {
         }
         config.compaction(applyTo(before.compaction()));
         boolean isStream = stream || before.stream() != null || retainRecords != null || retainPerSubject != null;
-        return isStream ? asStream(config.build()) : config.build();
+        return isStream ? asStream(config) : config;
     }
 
     /** A stream has its own settings for retention. */
-    private TopicConfig asStream(TopicConfig topic) {
+    private TopicConfig.Builder asStream(TopicConfig.Builder config) {
+        TopicConfig topic = config.build();
         StreamConfig.Builder limits = topic.stream() == null ? StreamConfig.builder() : topic.stream().toBuilder();
         Optional.ofNullable(retainRecords).ifPresent(limits::recordsMax);
         Optional.ofNullable(retainPerSubject).ifPresent(limits::subjectRecordsMax);
@@ -258,12 +259,11 @@ public final class TopicOptions {
         Optional.ofNullable(rejectWhenFull).ifPresent(limits::rejectWhenFull);
         Optional.ofNullable(retainFor).ifPresent(given -> limits.ageMax(topic.retainFor()));
         Optional.ofNullable(settled).ifPresent(given -> limits.settled(topic.settled()));
-        return topic.toBuilder().stream(limits.build())
+        return config.stream(limits.build())
                 .retainFor(null)
                 .retainBytes(0)
                 .rejectWhenFull(false)
-                .settled(SettledRetention.KEEP)
-                .build();
+                .settled(SettledRetention.KEEP);
     }
 
     private void applyToNewRecords(TopicConfig.Builder config) {

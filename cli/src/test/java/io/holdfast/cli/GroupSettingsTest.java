@@ -12,11 +12,13 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.PeekSettings;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueLeases;
 import io.holdfast.client.QueueOverflow;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.Settlement;
+import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.record.RecordHeader;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -164,6 +167,50 @@ class GroupSettingsTest {
         client.queueGroups()
                 .update("fixed", "g", QueueGroupConfig.builder().failuresMax(3).build());
         assertThat(config("fixed").filter()).isEqualTo(EUROPE);
+    }
+
+    @Test
+    void shouldNotRevertWhatOthersChangeDuringACommand() {
+        createTopics("contested");
+        run("queue create contested g --failures-max 1");
+        CompletableFuture<Void> others = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 100; i++) {
+                client.topics()
+                        .update(
+                                "contested",
+                                topic -> topic.retainBytes(topic.build().retainBytes() + (1 << 20)));
+                client.queueGroups()
+                        .update(
+                                "contested",
+                                "g",
+                                group -> group.failuresMax(group.build().failuresMax() + 1));
+            }
+        });
+
+        for (int seconds = 10; !others.isDone(); seconds++) {
+            run("topic update contested --retain-for " + seconds + "s");
+            run("queue update contested g --lease " + seconds + "s");
+        }
+
+        others.join();
+        assertThat(client.topics().get("contested").config().retainBytes()).isEqualTo(100 << 20);
+        assertThat(config("contested").failuresMax()).isEqualTo(101);
+    }
+
+    @Test
+    void shouldAcceptUpdatesThatChangeNothing() {
+        Topic topic = client.topics().create("same", 1, 1);
+        QueueGroup group = client.queueGroups()
+                .create("same", "g", QueueGroupConfig.builder().build());
+
+        assertThat(client.topics()
+                        .update("same", config -> config.partitions(1))
+                        .version())
+                .isEqualTo(topic.version());
+        assertThat(client.queueGroups()
+                        .update("same", "g", config -> config.paused(false))
+                        .version())
+                .isEqualTo(group.version());
     }
 
     @Test

@@ -59,7 +59,7 @@ public final class QueueGroupAdmin {
      */
     public QueueGroup update(String topic, String name, Consumer<QueueGroupConfig.Builder> change) {
         while (true) {
-            QueueGroup before = get(topic, name);
+            QueueGroup before = get(topic, name, true);
             QueueGroupConfig.Builder config = before.config().toBuilder();
             change.accept(config);
             try {
@@ -144,7 +144,11 @@ public final class QueueGroupAdmin {
      * @throws HoldfastException GROUP_NOT_FOUND if the topic has no group with this name
      */
     public QueueGroup get(String topic, String name) {
-        return list(topic).stream()
+        return get(topic, name, false);
+    }
+
+    private QueueGroup get(String topic, String name, boolean linearizable) {
+        return list(topic, linearizable).stream()
                 .filter(group -> group.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> HoldfastException.notApplied(

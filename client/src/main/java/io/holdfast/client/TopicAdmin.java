@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import com.google.protobuf.FieldMask;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.client.grpc.TopicMessages;
 import io.holdfast.v1.CreateTopicRequest;
@@ -78,7 +79,7 @@ public final class TopicAdmin {
      */
     public Topic update(String name, Consumer<TopicConfig.Builder> change) {
         while (true) {
-            Topic before = get(name);
+            Topic before = get(name, true);
             TopicConfig.Builder config = before.config().toBuilder();
             change.accept(config);
             try {
@@ -94,12 +95,15 @@ public final class TopicAdmin {
 
     private Topic update(Topic before, TopicConfig config) {
         io.holdfast.v1.TopicConfig wanted = TopicMessages.toProto(config);
-        return update(UpdateTopicRequest.newBuilder()
-                .setName(before.name())
-                .setExpectedVersion(before.version())
-                .setConfig(wanted)
-                .setUpdateMask(TopicMessages.difference(TopicMessages.toProto(before.config()), wanted))
-                .build());
+        FieldMask changed = TopicMessages.difference(TopicMessages.toProto(before.config()), wanted);
+        return changed.getPathsCount() == 0
+                ? before
+                : update(UpdateTopicRequest.newBuilder()
+                        .setName(before.name())
+                        .setExpectedVersion(before.version())
+                        .setConfig(wanted)
+                        .setUpdateMask(changed)
+                        .build());
     }
 
     /**

@@ -131,12 +131,10 @@ final class RestoreRun {
     /** Waiting dead letters, and unrelayed or overdue records, are sent as soon as they are restored. Their routes depend on the subjects. */
     private void restoreSubjects(TopicPart topic, GroupRestore groups) {
         List<String> subjects = topics.config(topic).subjects();
-        groups.attempt("the subjects of topic " + topic.name(), List.of(), () -> {
-            // A resumed restore may have them, and the cluster refuses an update that changes nothing.
-            if (!client.topics().get(topic.name()).config().subjects().equals(subjects)) {
-                client.topics().update(topic.name(), config -> config.subjects(subjects));
-            }
-        });
+        groups.attempt(
+                "the subjects of topic " + topic.name(),
+                List.of(),
+                () -> client.topics().update(topic.name(), config -> config.subjects(subjects)));
     }
 
     /** A scheduled record may be older than a lowered limit. So the topic gets the largest message size if a record needs it. */

@@ -163,8 +163,8 @@ final class GroupOptions {
     @Mixin
     PushOptions push = new PushOptions();
 
-    QueueGroupConfig applyTo(QueueGroupConfig before) {
-        QueueGroupConfig.Builder config = before.toBuilder();
+    QueueGroupConfig.Builder applyTo(QueueGroupConfig.Builder config) {
+        QueueGroupConfig before = config.build();
         if (from != null) {
             config.start(from);
         }
@@ -211,6 +211,6 @@ final class GroupOptions {
             config.unlimitedFailures(unlimitedFailures);
         }
         backlog.applyTo(before, config);
-        return config.push(push.applyTo(before.push())).build();
+        return config.push(push.applyTo(before.push()));
     }
 }

@@ -36,7 +36,7 @@ public abstract class QueueGroupCommand extends CommandGroup {
                     .create(
                             topic,
                             name,
-                            options.applyTo(QueueGroupConfig.builder().build())));
+                            options.applyTo(QueueGroupConfig.builder()).build()));
         }
         return 0;
     }
@@ -48,8 +48,7 @@ public abstract class QueueGroupCommand extends CommandGroup {
             @Parameters(paramLabel = "GROUP") String name,
             @Mixin GroupOptions options) {
         try (HoldfastClient client = connect.connect()) {
-            QueueGroupConfig before = client.queueGroups().get(topic, name).config();
-            print(client.queueGroups().update(topic, name, options.applyTo(before)));
+            print(client.queueGroups().update(topic, name, options::applyTo));
         }
         return 0;
     }

@@ -164,7 +164,7 @@ public final class SnapshotCommand extends CommandGroup {
                     .createGroup(
                             name,
                             group,
-                            options.applyTo(QueueGroupConfig.builder().build())));
+                            options.applyTo(QueueGroupConfig.builder()).build()));
         }
         return 0;
     }
