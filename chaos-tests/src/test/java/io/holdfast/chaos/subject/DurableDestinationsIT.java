@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.GetResponse;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.EmbeddedCluster;
@@ -46,6 +47,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An acknowledgement of any protocol covers the bound queues and the stored sessions of the others. */
 @Tag("both-engines")
@@ -342,6 +345,38 @@ class DurableDestinationsIT {
 
         assertThat(List.of(next("folder"), next("folder"))).containsExactly("drafts=0", "drafts=1");
         client.exchanges().deleteQueue("/", "drafts", false, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldEndAnUnusedQueueOnlyAfterAFullQueueHasItsRecords(boolean autoDelete) throws Exception {
+        String home = autoDelete ? "leaflets" : "flyers";
+        String full = "stand-of-" + home;
+        bind(full, home, ROOM_FOR_ONE);
+        channel.queueDeclare(home, true, false, autoDelete, autoDelete ? Map.of() : Map.of("x-expires", 3_000));
+        String consumer = channel.basicConsume(home, new DefaultConsumer(channel));
+        try (Device device = device("printer")) {
+            device.publish(2, home + "=0", home + "=1");
+        }
+        await(
+                "both records",
+                PATIENCE,
+                () -> client.topics().offsets(home, Position.latest()).equals(List.of(2L)));
+
+        channel.basicCancel(consumer);
+        channel.queueDeclare("ends-later", true, false, false, Map.of("x-expires", autoDelete ? 500 : 3_500));
+        awaitDeleted("ends-later");
+
+        assertThat(client.topics().list(home)).isNotEmpty();
+        assertThat(List.of(next(full), next(full))).containsExactly(home + "=0", home + "=1");
+        awaitDeleted(home);
+    }
+
+    private static void awaitDeleted(String topic) {
+        await(
+                "the end of " + topic,
+                PATIENCE,
+                () -> client.topics().partitions(topic).isEmpty());
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.SealQueueResponse;
 import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
+import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,7 @@ final class FeedCoordinators {
     private final FeedFailureDetector gone;
     private final Function<RollCallRequest, RollCallResponse> ownFeeds;
     private final Function<GroupRow, CompletableFuture<?>> deleteQueue;
+    private final DeletionGate deletions;
     private final Timer timer;
     private final Map<Place, FeedCoordinator> coordinators = new ConcurrentHashMap<>();
     /** Ids of the sealed groups that {@link #tick} is deleting. */
@@ -65,8 +68,10 @@ final class FeedCoordinators {
             LocalQueues queues,
             FeedFailureDetector gone,
             Function<RollCallRequest, RollCallResponse> ownFeeds,
+            DeletionGate deletions,
             Function<GroupRow, CompletableFuture<?>> deleteQueue) {
         this.node = node;
+        this.deletions = deletions;
         this.state = node.state();
         this.queues = queues;
         this.gone = gone;
@@ -197,6 +202,7 @@ final class FeedCoordinators {
 
     private final class Context implements FeedCoordinator.Context {
         private final GroupRow first;
+        private final AtomicBoolean awaitsRetry = new AtomicBoolean();
         private final int partition;
 
         Context(GroupRow first, int partition) {
@@ -273,17 +279,33 @@ final class FeedCoordinators {
                     || !queue.getDeclaration().getAutoDelete()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Boolean> isUnused = FutureFailures.caught(() -> state.image()
-                            .supports(FeatureLevel.THIRD)
-                    ? coordinator
-                            .usage()
-                            .seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
-                    : coordinator.usage().counts(false).thenApply(counts -> counts.getConsumers() == 0));
+            CompletableFuture<Boolean> isUnused =
+                    FutureFailures.caught(() -> state.image().supports(FeatureLevel.THIRD)
+                            ? deletions
+                                    .beforeDeleting(node.ownRequest(), queue)
+                                    .thenCompose(ok -> coordinator
+                                            .usage()
+                                            .seal(SealQueueRequest.newBuilder()
+                                                    .setUnusedMs(0)
+                                                    .build()))
+                            : coordinator.usage().counts(false).thenApply(counts -> counts.getConsumers() == 0));
             return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
                 LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
-                timer.schedule(this::lastConsumerLeft, RETRY_NANOS);
+                reportAgainLater();
                 return null;
             });
+        }
+
+        /** Consumers can come and go while the gate refuses. Their attempts share one retry. */
+        private void reportAgainLater() {
+            if (awaitsRetry.compareAndSet(false, true)) {
+                timer.schedule(
+                        () -> {
+                            awaitsRetry.set(false);
+                            lastConsumerLeft();
+                        },
+                        RETRY_NANOS);
+            }
         }
 
         private CompletableFuture<Void> deleteIf(boolean isUnused) {

@@ -242,10 +242,9 @@ final class QueueChanges {
             if (conditions.planOnly) {
                 return CompletableFuture.completedFuture(counts.getReady());
             }
-            CompletableFuture<Void> allowed = queue.hasLogged()
-                    ? deletions.beforeDeleting(context, queue.getLogged().getTopic())
-                    : CompletableFuture.completedFuture(null);
-            return allowed.thenCompose(ok -> close(context, queue, conditions))
+            return deletions
+                    .beforeDeleting(context, queue)
+                    .thenCompose(ok -> close(context, queue, conditions))
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)
