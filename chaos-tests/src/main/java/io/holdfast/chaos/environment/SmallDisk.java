@@ -3,6 +3,7 @@ package io.holdfast.chaos.environment;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -31,14 +32,14 @@ final class SmallDisk {
     }
 
     void fill(long bytesLeft) throws IOException {
-        byte[] block = new byte[4096];
-        Path ballast = data.resolve(BALLAST);
-        try (OutputStream out = new FileOutputStream(ballast.toFile(), true)) {
-            while (Files.getFileStore(ballast).getUsableSpace() > bytesLeft) {
-                out.write(block);
+        byte[] block = new byte[1 << 20];
+        FileStore disk = Files.getFileStore(data);
+        try (OutputStream out = new FileOutputStream(data.resolve(BALLAST).toFile(), true)) {
+            for (long free = disk.getUsableSpace(); free > bytesLeft; free = disk.getUsableSpace()) {
+                out.write(block, 0, (int) Math.min(block.length, free - bytesLeft));
             }
         } catch (IOException e) {
-            if (Files.getFileStore(ballast).getUsableSpace() >= block.length) {
+            if (disk.getUsableSpace() >= block.length) {
                 throw e;
             }
         }
