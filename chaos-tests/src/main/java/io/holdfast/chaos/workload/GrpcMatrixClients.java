@@ -70,7 +70,7 @@ final class GrpcMatrixClients {
 
     void publishToSubjects(int node, Traffic traffic) throws Exception {
         traffic.sendWith((subject, value) -> {
-            MessageResult result = SubjectWorkload.publish(nodes.to(node), subject, value);
+            MessageResult result = SubjectWorkload.publish(nodes.to(node), subject, value, TIMEOUT);
             if (result.hasError()) {
                 throw new IOException(result.getError().toString());
             }

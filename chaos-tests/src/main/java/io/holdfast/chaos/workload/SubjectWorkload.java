@@ -83,8 +83,12 @@ public final class SubjectWorkload extends Workload {
 
     /** @throws StatusRuntimeException if the call fails */
     static MessageResult publish(Channel node, String subject, String value) {
+        return publish(node, subject, value, Duration.ofSeconds(CALL_SECONDS));
+    }
+
+    static MessageResult publish(Channel node, String subject, String value, Duration timeout) {
         return SubjectServiceGrpc.newBlockingStub(node)
-                .withDeadlineAfter(CALL_SECONDS, SECONDS)
+                .withDeadlineAfter(timeout)
                 .publishMessages(PublishMessagesRequest.newBuilder()
                         .addRecords(Record.newBuilder().setSubject(subject).setValue(ByteString.copyFromUtf8(value)))
                         .build())
