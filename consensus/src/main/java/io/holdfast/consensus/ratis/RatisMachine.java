@@ -98,23 +98,26 @@ public final class RatisMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
         super.initialize(raftServer, raftGroupId, storage);
-        try {
-            DivisionInternals.shareThreadGroup(raftServer.getDivision(raftGroupId));
-            open(raftServer, storage);
-        } catch (IOException | RuntimeException e) {
-            try (storage) { // Ratis closes neither, and a locked storage could not be opened again
+        files = storage;
+        DivisionInternals.shareThreadGroup(raftServer.getDivision(raftGroupId));
+        open(raftServer, storage);
+    }
+
+    /** If a group fails to start, Ratis closes neither this machine nor its storage, whose lock would refuse the next attempt. */
+    public void closeAfter(IOException failedStart) {
+        RaftStorage storage = files;
+        if (storage != null) {
+            try (storage) {
                 close();
             } catch (IOException closing) {
-                e.addSuppressed(closing);
+                failedStart.addSuppressed(closing);
             }
-            throw e;
         }
     }
 
     private void open(RaftServer server, RaftStorage storage) throws IOException {
         KnownVote.check(storage);
         KnownVote.copy(storage);
-        files = storage;
         Path folder = storage.getStorageDir().getRoot().toPath();
         getLifeCycle()
                 .startAndTransition(

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.host;
 
+import com.google.common.base.Throwables;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.memory.MeasuredMemory;
 import io.holdfast.consensus.memory.MemoryBudget;
@@ -54,6 +55,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,7 +249,13 @@ public final class RatisHost implements GroupHost, Closeable {
                     format)));
         } catch (IOException e) {
             machines.remove(group);
-            throw e;
+            running.closeAfter(e);
+            throw running.getLifeCycleState() == LifeCycle.State.RUNNING // Ratis opens the log after the machine
+                    ? new IOException(
+                            "cannot read the Raft log in " + folder(group) + ": "
+                                    + Throwables.getRootCause(e).getMessage(),
+                            e)
+                    : e;
         } finally {
             opening.readLock().unlock();
         }
