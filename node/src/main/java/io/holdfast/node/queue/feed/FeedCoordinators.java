@@ -2,6 +2,7 @@ package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -34,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,8 +202,10 @@ final class FeedCoordinators {
 
     private final class Context implements FeedCoordinator.Context {
         private final GroupRow first;
-        private final AtomicBoolean awaitsRetry = new AtomicBoolean();
         private final int partition;
+        /** Consumers can come and go while the gate refuses. Their attempts share one retry. */
+        private final Runnable reportAgainLater =
+                ThreadPools.coalescing(task -> timer.schedule(task, RETRY_NANOS), this::lastConsumerLeft);
 
         Context(GroupRow first, int partition) {
             this.first = first;
@@ -291,21 +293,9 @@ final class FeedCoordinators {
                             : coordinator.usage().counts(false).thenApply(counts -> counts.getConsumers() == 0));
             return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
                 LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
-                reportAgainLater();
+                reportAgainLater.run();
                 return null;
             });
-        }
-
-        /** Consumers can come and go while the gate refuses. Their attempts share one retry. */
-        private void reportAgainLater() {
-            if (awaitsRetry.compareAndSet(false, true)) {
-                timer.schedule(
-                        () -> {
-                            awaitsRetry.set(false);
-                            lastConsumerLeft();
-                        },
-                        RETRY_NANOS);
-            }
         }
 
         private CompletableFuture<Void> deleteIf(boolean isUnused) {
