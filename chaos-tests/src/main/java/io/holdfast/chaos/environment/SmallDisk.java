@@ -10,6 +10,7 @@ import java.nio.file.Path;
 /** A separate disk for the data of one node. It is small, so that it can be filled, and in memory. Only inside a {@link Sandbox}. */
 final class SmallDisk {
     private static final String BALLAST = "ballast";
+    private static final int PAGE_BYTES = 4096;
 
     private final Path data;
     private final int mebibytes;
@@ -39,7 +40,7 @@ final class SmallDisk {
                 out.write(block, 0, (int) Math.min(block.length, free - bytesLeft));
             }
         } catch (IOException e) {
-            if (disk.getUsableSpace() >= block.length) {
+            if (disk.getUsableSpace() >= PAGE_BYTES) {
                 throw e;
             }
         }
