@@ -187,7 +187,7 @@ class GroupSettingsTest {
             }
         });
 
-        for (int seconds = 10; !others.isDone(); seconds++) {
+        for (int seconds = 10; !others.isDone() && seconds < 110; seconds++) {
             run("topic update contested --retain-for " + seconds + "s");
             run("queue update contested g --lease " + seconds + "s");
         }
