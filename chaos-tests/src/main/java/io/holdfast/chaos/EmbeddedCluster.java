@@ -98,11 +98,11 @@ public final class EmbeddedCluster extends RunningCluster {
     }
 
     /** Stops a node as an operator would. Has no effect if it is stopped already. */
-    void stop(int nodeId) {
+    public void stop(int nodeId) {
         nodes.get(nodeId - 1).close();
     }
 
-    void start(int nodeId) {
+    public void start(int nodeId) {
         nodes.set(nodeId - 1, start(layout.node(nodeId), settings));
     }
 

@@ -15,6 +15,7 @@ import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.session.Device;
+import io.holdfast.client.Binding;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Message;
 import io.holdfast.client.Position;
@@ -23,6 +24,7 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.v1.DeleteQueueRequest;
@@ -248,8 +250,7 @@ class DurableDestinationsIT {
                         "refunds",
                         TopicConfig.builder().subjects(List.of("refund.>")).build());
         bind("payouts", "refund.#", Map.of());
-        TransactionSettings soonAborted = new TransactionSettings("undecided", Duration.ofSeconds(4));
-        try (Producer undecided = client.newTransactionalProducer(soonAborted, ProducerSettings.DEFAULT);
+        try (Producer undecided = soonAborting("undecided");
                 Producer producer = client.newProducer()) {
             producer.send(record("refunds", "refund.a", 0)).join();
             undecided.beginTransaction().send(record("refunds", "refund.a", 1)).join();
@@ -262,14 +263,116 @@ class DurableDestinationsIT {
     }
 
     @Test
+    void shouldRelayTheRecordsOfAFormerHomeBeforeABindingEnds() throws Exception {
+        client.topics()
+                .create("bids", TopicConfig.builder().subjects(List.of("bid.>")).build());
+        bind("auction", "bid.#", Map.of());
+        try (Producer undecided = soonAborting("bidder");
+                Producer producer = client.newProducer()) {
+            undecided.beginTransaction().send(record("bids", "bid.a", 0)).join();
+            producer.send(record("bids", "bid.a", 1)).join();
+            client.topics().update("bids", config -> config.subjects(List.of()));
+
+            channel.queueUnbind("auction", SUBJECTS, "bid.#");
+
+            assertThat(drain("auction")).containsExactly("bid.a=1");
+        }
+    }
+
+    @Test
+    void shouldRelayTheRecordsOfAHomeByNameBeforeABindingEnds() throws Exception {
+        client.topics().create("notes", 1, 3);
+        bind("pinboard", "notes", Map.of());
+        try (Producer undecided = soonAborting("scribe");
+                Device device = device("scribe")) {
+            undecided.beginTransaction().send(record("notes", "notes", 0)).join();
+            device.publish(2, "notes=1");
+            await(
+                    "both records",
+                    PATIENCE,
+                    () -> client.backups()
+                                    .highWatermarks(List.of(TopicPartition.of("notes", 0)))
+                                    .get(0)
+                            >= 2);
+
+            channel.queueUnbind("pinboard", SUBJECTS, "notes");
+
+            assertThat(drain("pinboard")).containsExactly("notes=1");
+        }
+    }
+
+    @Test
+    void shouldRelayAcknowledgedRecordsBeforeTheirNamespaceIsDeleted() throws Exception {
+        client.exchanges().declareNamespace("branch");
+        String topic = client.exchanges()
+                .declare(QueueDeclaration.of("sales").withNamespace("branch"))
+                .topic();
+        client.topics().update(topic, config -> config.subjects(List.of("sale.>")));
+        bind("ledger", "sale.#", Map.of());
+        try (Producer undecided = soonAborting("clerk");
+                Producer producer = client.newProducer()) {
+            undecided.beginTransaction().send(record(topic, "sale.a", 0)).join();
+            producer.send(record(topic, "sale.a", 1)).join();
+
+            client.exchanges().deleteNamespace("branch");
+
+            assertThat(drain("ledger")).containsExactly("sale.a=1");
+        }
+    }
+
+    @Test
+    void shouldDeleteAQueueOfAnotherTopicWhileAFullQueueLacksRecords() throws Exception {
+        client.topics()
+                .create(
+                        "coins",
+                        TopicConfig.builder().subjects(List.of("coin.>")).build());
+        client.backups().restoreQueue(QueueDeclaration.of("coins"), false);
+        bind("purse", "coin.#", ROOM_FOR_ONE);
+        try (Producer producer = client.newProducer()) {
+            producer.send(record("coins", "coin.a", 0)).join();
+            producer.send(record("coins", "coin.a", 1)).join();
+        }
+
+        channel.queueDelete("coins");
+
+        assertThat(List.of(next("purse"), next("purse"))).containsExactly("coin.a=0", "coin.a=1");
+    }
+
+    @Test
+    void shouldNeedOnlyTheLeadersOfHomesThatTheChangeConcerns() throws Exception {
+        client.topics().create("stranded", 1, 1);
+        bind("lifeboat", "stranded", Map.of());
+        bind("bystander", "elsewhere", Map.of());
+        try (Device device = device("sailor")) {
+            device.publish(2, "stranded=0");
+        }
+        assertThat(next("lifeboat")).isEqualTo("stranded=0");
+        int stopped = cluster.leaderOf(client, "stranded", 0);
+        cluster.stop(stopped);
+        try {
+            client.exchanges().unbind(Binding.toQueue(SUBJECTS, "bystander", "elsewhere"));
+            client.topics().delete("stranded");
+
+            awaitDeleted("stranded");
+        } finally {
+            cluster.start(stopped);
+        }
+    }
+
+    /** Its open transaction keeps later records from the relay for some seconds. */
+    private static Producer soonAborting(String id) {
+        return client.newTransactionalProducer(
+                new TransactionSettings(id, Duration.ofSeconds(4)), ProducerSettings.DEFAULT);
+    }
+
+    @Test
     void shouldRelayAcknowledgedRecordsBeforeTheirTopicIsDeleted() throws Exception {
         client.topics()
                 .create(
                         "parcels",
                         TopicConfig.builder().subjects(List.of("parcel.>")).build());
         bind("depot", "parcel.#", Map.of());
-        TransactionSettings soonAborted = new TransactionSettings("in-the-way", Duration.ofSeconds(4));
-        try (Producer undecided = client.newTransactionalProducer(soonAborted, ProducerSettings.DEFAULT);
+        try (Producer undecided = soonAborting("in-the-way");
                 Producer producer = client.newProducer()) {
             producer.send(record("parcels", "parcel.a", 0)).join();
             undecided.beginTransaction().send(record("parcels", "parcel.a", 1)).join();

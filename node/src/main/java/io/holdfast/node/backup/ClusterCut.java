@@ -19,6 +19,7 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.admin.TopicOperations;
 import io.holdfast.node.queue.QueueGroupOperations;
+import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.CommitPauses;

@@ -18,6 +18,7 @@ import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.admin.MirrorTopics;
 import io.holdfast.node.log.LogServices;
+import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.CopyBatchesRequest;

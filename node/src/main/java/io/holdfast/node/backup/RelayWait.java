@@ -13,7 +13,7 @@ import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.CutEndRequest;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.admin.DeletionGate;
-import io.holdfast.node.metadata.SystemTopics;
+import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -59,16 +59,10 @@ public final class RelayWait implements DeletionGate {
                         node.executor());
     }
 
+    /** A topic whose subjects were removed gives its records up. */
     private boolean isRelayed(TopicRow topic) {
-        return (SubjectHomes.storesSubjects(topic) || isRelayedByName(topic)) && !Mirrors.isReadOnly(topic);
-    }
-
-    /** Only the sessions of MQTT leave records for the relay in a home by name. A topic whose subjects were removed gives its records up. */
-    private boolean isRelayedByName(TopicRow topic) {
-        MetadataImage image = node.state().image();
-        return topic.getEndedClaimsCount() == 0
-                && image.topic(SystemTopics.SESSIONS) != null
-                && image.homes().byName(topic.getName()) != null;
+        boolean isByName = topic.getEndedClaimsCount() == 0 && node.state().isRelayedByName(topic);
+        return (SubjectHomes.storesSubjects(topic) || isByName) && !Mirrors.isReadOnly(topic);
     }
 
     private static boolean hasBindings(MetadataImage image) {

@@ -224,6 +224,12 @@ public final class ClusterState {
         return topic.getConfig().getSubjectsCount() > 0 ? ReplicaRelay.Scope.ALL : ReplicaRelay.Scope.OUTBOXES;
     }
 
+    /** Only the sessions of MQTT leave records for the relay in a home by name. */
+    public boolean isRelayedByName(TopicRow topic) {
+        MetadataImage known = image;
+        return known.topic(SystemTopics.SESSIONS) != null && known.homes().byName(topic.getName()) != null;
+    }
+
     public void removeReplica(GroupId group) {
         PartitionReplica removed = replicas.remove(group);
         if (removed != null) {

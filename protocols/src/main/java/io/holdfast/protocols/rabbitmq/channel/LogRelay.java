@@ -2,7 +2,6 @@ package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -12,17 +11,21 @@ import io.holdfast.internal.v1.RelayServiceGrpc;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Takes records from the log to the AMQP queues that are bound to their subjects, at least once. These are the records whose publishers know
@@ -92,18 +95,24 @@ final class LogRelay implements AutoCloseable {
         });
     }
 
-    /** Completes when the records that all topics have acknowledged are in their queues, as far as these have room. */
-    CompletableFuture<Void> awaitAll(RequestContext context) {
-        List<CompletableFuture<Void>> partitions = new ArrayList<>();
-        for (TopicRow topic : node.state().image().topics().values()) {
-            for (int i = 0; i < topic.getAssignmentsCount() && SubjectHomes.storesSubjects(topic); i++) {
-                partitions.add(await(context, MetadataImage.group(topic, i)));
-            }
-        }
-        return CompletableFuture.allOf(partitions.toArray(CompletableFuture[]::new));
+    /** Completes when the records that all topics have acknowledged are in the queues with these names, as far as these have room. */
+    CompletableFuture<Void> awaitAll(RequestContext context, Predicate<String> queues) {
+        Stream<TopicRow> homes =
+                node.state().image().topics().values().stream().filter(topic -> mayHaveRecords(topic, queues));
+        RequestContext limited = context.withDeadline(context.left());
+        return EachPartition.run(homes, node.executor(), partition -> await(limited, partition));
     }
 
-    /** The same for one partition. */
+    /** Nearly every topic is a home by name. It counts only if that name leads to one of the queues. */
+    private boolean mayHaveRecords(TopicRow topic, Predicate<String> queues) {
+        if (SubjectHomes.storesSubjects(topic) || topic.getEndedClaimsCount() > 0) {
+            return true;
+        }
+        Subject name = node.state().isRelayedByName(topic) ? RecordSubjects.ofTopic(topic.getName()) : null;
+        return name != null && routes.reaches(name, queues);
+    }
+
+    /** The same for one partition and all queues. */
     CompletableFuture<Void> await(RequestContext context, GroupId partition) {
         if (!routes.hasBindings() || !node.state().image().supports(FeatureLevel.THIRD)) {
             return CompletableFuture.completedFuture(null);

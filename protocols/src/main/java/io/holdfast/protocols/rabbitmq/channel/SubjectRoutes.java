@@ -22,6 +22,7 @@ import io.holdfast.v1.TypedValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Routes the messages of subjects through {@code amq.topic}, and makes the copies for its AMQP queues. Any thread. */
@@ -79,7 +80,7 @@ final class SubjectRoutes {
         return made;
     }
 
-    /** Null if it has no queue. A binding can name the subject with or without its codes. */
+    /** Null if it has no queue.  */
     @Nullable
     Match route(LiveMessage live) {
         if (!hasBindings()
@@ -87,15 +88,28 @@ final class SubjectRoutes {
                 || (live.origin() == LiveMessage.Origin.LOG && SubjectCopies.wasDelayed(live.record()))) {
             return null;
         }
-        String subject = live.subject().toString();
-        String key = RoutingKeySubjects.key(live.subject());
+
         BrokerMessage message = live.record().headers().isEmpty() ? null : message(live);
-        MessageRoute route = copies.route(
+        MessageRoute route = route(live.subject(), message == null ? BrokerMessage.EMPTY : message);
+        return route.queues().isEmpty() && route.delayed().isEmpty() ? null : new Match(live, route, message);
+    }
+
+    /** Whether a message without headers comes to a logged queue with one of these names. */
+    boolean reaches(Subject subject, Predicate<String> queues) {
+        return route(subject, BrokerMessage.EMPTY).queues().stream()
+                .anyMatch(queue ->
+                        queue.hasLogged() && queues.test(queue.getDeclaration().getName()));
+    }
+
+    /** A binding can name the subject with or without its codes. */
+    private MessageRoute route(Subject subject, BrokerMessage message) {
+        String coded = subject.toString();
+        String key = RoutingKeySubjects.key(subject);
+        return copies.route(
                 DeclaredNames.ROOT,
                 ExchangeAccess.SUBJECTS,
-                key.equals(subject) ? List.of(key) : List.of(key, subject),
-                message == null ? BrokerMessage.EMPTY : message);
-        return route.queues().isEmpty() && route.delayed().isEmpty() ? null : new Match(live, route, message);
+                key.equals(coded) ? List.of(key) : List.of(key, coded),
+                message);
     }
 
     /** A key that is too long for AMQP is cut, and a header has the whole subject. */

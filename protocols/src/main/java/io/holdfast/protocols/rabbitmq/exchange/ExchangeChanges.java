@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Declares and deletes exchanges and bindings for AMQP, STOMP and the API, with the permissions that each step needs. Methods throw or fail
@@ -37,8 +38,7 @@ final class ExchangeChanges {
     private final StateMemory memory;
     private final Topology topology;
     private final TopologyChanges changes;
-    private volatile Function<RequestContext, CompletableFuture<Void>> relayed =
-            context -> CompletableFuture.completedFuture(null);
+    private volatile UnbindGate gate = (context, losing) -> CompletableFuture.completedFuture(null);
 
     ExchangeChanges(NodeContext node, Topology topology) {
         this.access = node.access();
@@ -47,8 +47,8 @@ final class ExchangeChanges {
         this.changes = topology.changes();
     }
 
-    void beforeUnbinding(Function<RequestContext, CompletableFuture<Void>> wait) {
-        relayed = wait;
+    void beforeUnbinding(UnbindGate gate) {
+        this.gate = gate;
     }
 
     CompletableFuture<Exchange> declare(RequestContext context, Exchange asked, boolean isPlanOnly) {
@@ -92,7 +92,7 @@ final class ExchangeChanges {
         DeclarationRules.checkNotDefault(name);
         DeclarationRules.checkNotReserved("exchange", name);
         access.check(context, "DeleteExchange", ExchangeAccess.exchange(ACTION_DELETE, namespace, name));
-        return remove(context, !ifUnused && !planOnly && mayGetSubjects(namespace, name), image -> {
+        return remove(context, !ifUnused && !planOnly && mayGetSubjects(namespace, name), any -> true, image -> {
             Namespace found = TopologyLookups.namespace(image, namespace);
             if (ifUnused && !found.bindingsFrom(name).isEmpty()) {
                 throw Refusal.of(
@@ -156,7 +156,9 @@ final class ExchangeChanges {
         List<Need> needs = checked(context, "Unbind", binding);
         DeclaredQueue known = topology.queue(binding.getNamespace(), binding.getQueue());
         boolean isDurable = binding.hasExchange() || (known != null && known.hasLogged());
-        return remove(context, isDurable && mayGetSubjects(binding.getNamespace(), binding.getSource()), image -> {
+        boolean endsRelay = isDurable && mayGetSubjects(binding.getNamespace(), binding.getSource());
+        Predicate<String> losing = binding.hasQueue() ? binding.getQueue()::equals : any -> true;
+        return remove(context, endsRelay, losing, image -> {
             Namespace namespace = TopologyLookups.namespace(image, binding.getNamespace());
             DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
             if (queue != null && !topology.hosts().hasEnded(queue)) {
@@ -172,9 +174,12 @@ final class ExchangeChanges {
 
     /** @param endsRelay whether records that are on their way from the log may need a binding that the plan removes */
     private CompletableFuture<Boolean> remove(
-            RequestContext context, boolean endsRelay, Function<MetadataImage, TopologyStep<Boolean>> plan) {
+            RequestContext context,
+            boolean endsRelay,
+            Predicate<String> losing,
+            Function<MetadataImage, TopologyStep<Boolean>> plan) {
         return endsRelay
-                ? relayed.apply(context).thenCompose(ok -> changes.run(context, plan))
+                ? gate.beforeUnbinding(context, losing).thenCompose(ok -> changes.run(context, plan))
                 : changes.run(context, plan);
     }
 

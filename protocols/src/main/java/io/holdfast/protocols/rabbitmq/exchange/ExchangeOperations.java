@@ -46,9 +46,14 @@ final class ExchangeOperations {
     private final QueueChanges queues;
     private final TopologyLists lists;
 
-    ExchangeOperations(NodeContext node, Topology topology, ExchangeChanges exchanges, QueueChanges queues) {
+    ExchangeOperations(
+            NodeContext node,
+            Topology topology,
+            NamespaceChanges namespaces,
+            ExchangeChanges exchanges,
+            QueueChanges queues) {
         this.headers = node.headers();
-        this.namespaces = new NamespaceChanges(node, topology);
+        this.namespaces = namespaces;
         this.exchanges = exchanges;
         this.queues = queues;
         this.lists = new TopologyLists(node, topology, queues);

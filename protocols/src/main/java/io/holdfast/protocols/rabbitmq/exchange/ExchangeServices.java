@@ -11,13 +11,13 @@ import io.holdfast.v1.PublishToExchangeResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Lets AMQP, STOMP and the API change the {@link Topology}, and deletes queues at the end of their lifetime. Any thread. */
 public final class ExchangeServices implements AutoCloseable {
     private final NodeContext node;
     private final Topology topology;
+    private final NamespaceChanges namespaces;
     private final ExchangeChanges exchanges;
     private final QueueChanges queues;
     private final QueueLifetimes lifetimes;
@@ -32,6 +32,7 @@ public final class ExchangeServices implements AutoCloseable {
             BiFunction<DeclaredQueue, Duration, CompletableFuture<Duration>> expire) {
         this.node = node;
         this.topology = topology;
+        this.namespaces = new NamespaceChanges(node, topology, deletions);
         this.exchanges = new ExchangeChanges(node, topology);
         this.queues = new QueueChanges(node, topology, deletions, logged, temporary);
         this.lifetimes = new QueueLifetimes(node, topology, expire);
@@ -43,12 +44,11 @@ public final class ExchangeServices implements AutoCloseable {
      * @param publish checks its permissions itself
      */
     public void serve(Operation<PublishToExchangeRequest, PublishToExchangeResponse> publish) {
-        node.api().add(new ExchangeOperations(node, topology, exchanges, queues).service(publish));
+        node.api().add(new ExchangeOperations(node, topology, namespaces, exchanges, queues).service(publish));
     }
 
-    /** @param relayed completes when the acknowledged records of subjects have passed the bindings that they need */
-    public void beforeUnbinding(Function<RequestContext, CompletableFuture<Void>> relayed) {
-        exchanges.beforeUnbinding(relayed);
+    public void beforeUnbinding(UnbindGate gate) {
+        exchanges.beforeUnbinding(gate);
     }
 
     /**

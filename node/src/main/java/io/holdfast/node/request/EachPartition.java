@@ -1,4 +1,4 @@
-package io.holdfast.node.backup;
+package io.holdfast.node.request;
 
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Makes a call for each partition of some topics, a limited number at a time. */
-final class EachPartition {
+public final class EachPartition {
     private static final int CALLS_AT_ONCE = 64;
 
     private EachPartition() {}
 
-    static CompletableFuture<Void> run(
+    public static CompletableFuture<Void> run(
             Stream<TopicRow> topics, Executor executor, Function<GroupId, CompletableFuture<Void>> call) {
         List<CompletableFuture<Void>> lanes =
                 new ArrayList<>(Collections.nCopies(CALLS_AT_ONCE, CompletableFuture.completedFuture(null)));
@@ -30,7 +30,7 @@ final class EachPartition {
         return CompletableFuture.allOf(lanes.toArray(CompletableFuture[]::new));
     }
 
-    static Stream<GroupId> of(TopicRow topic) {
+    public static Stream<GroupId> of(TopicRow topic) {
         return IntStream.range(0, topic.getAssignmentsCount())
                 .mapToObj(partition -> MetadataImage.group(topic, partition));
     }
