@@ -9,7 +9,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.file.Path;
@@ -101,9 +100,10 @@ final class Connections implements AutoCloseable {
     }
 
     private ManagedChannel open(String address) {
+        FirstContact contact = new FirstContact();
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
                 .eventLoopGroup(eventLoops)
-                .channelType(NioSocketChannel.class);
+                .channelFactory(new HandshakeTimeout(settings.connectTimeout(), contact::noteSilence));
         if (tls == null) {
             builder.usePlaintext();
         } else {
@@ -128,7 +128,6 @@ final class Connections implements AutoCloseable {
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
                 .build();
-        FirstContact contact = new FirstContact();
         contacts.put(address, contact);
         contact.watch(channel);
         return channel;

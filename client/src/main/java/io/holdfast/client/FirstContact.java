@@ -31,6 +31,11 @@ final class FirstContact {
         }
     }
 
+    /** Something listens at the address, so the node may only be paused or slow. */
+    synchronized void noteSilence() {
+        made = true;
+    }
+
     /** How long attempts have failed, if none ever succeeded; else 0. */
     synchronized long inVainNanos(long nowNanos) {
         return made || !failed ? 0 : nowNanos - triedNanos;

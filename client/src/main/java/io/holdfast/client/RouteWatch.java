@@ -9,19 +9,26 @@ import io.holdfast.v1.WatchRoutesRequest;
 import io.holdfast.v1.WatchRoutesResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the routes of the cluster from one node. When the stream breaks, it asks another node. Thread-safe. */
+/**
+ * Receives the routes of the cluster from one node. When the stream breaks, it asks another node. A node that starts or is paused sends
+ * nothing, so after a while it asks the next one too, and keeps the first that answers. Thread-safe.
+ */
 final class RouteWatch implements AutoCloseable {
     private static final int REFUSALS_MAX = 3;
     private static final long RETRY_MS = 50;
     /** Delay if several nodes in turn end the stream at once. */
     private static final long SLOW_RETRY_MS = 500;
 
+    private static final long SILENCE_MS = 3_000;
     private static final long SHORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Connections connections;
@@ -37,7 +44,11 @@ final class RouteWatch implements AutoCloseable {
 
     private @Nullable HoldfastException refusal;
     private boolean closed;
-    private Context.@Nullable CancellableContext stream;
+    /** By address. After an answer, there is only the stream that has brought it. */
+    private final Map<String, Context.CancellableContext> streams = new HashMap<>();
+
+    private boolean isAnswered;
+    private @Nullable ScheduledFuture<?> nextStart;
 
     /**
      * @param onRoutes receives all routes after each change, on a gRPC thread; must not block
@@ -59,13 +70,13 @@ final class RouteWatch implements AutoCloseable {
         Context.CancellableContext context;
         String address;
         synchronized (this) {
-            if (closed) {
+            address = closed || isAnswered ? null : nextWithoutStream();
+            if (address == null) {
                 return;
             }
-            List<String> candidates = connections.known();
-            address = candidates.get(Math.floorMod(nextSeed++, candidates.size()));
             context = Context.ROOT.withCancellation();
-            stream = context;
+            streams.put(address, context);
+            startIn(SILENCE_MS);
         }
         long begun = System.nanoTime();
         connections.retryNow(address);
@@ -73,7 +84,9 @@ final class RouteWatch implements AutoCloseable {
                 .watchRoutes(WatchRoutesRequest.getDefaultInstance(), new StreamObserver<>() {
                     @Override
                     public void onNext(WatchRoutesResponse response) {
-                        onRoutes.accept(response.getRoutes());
+                        if (keepOnly(address, context)) {
+                            onRoutes.accept(response.getRoutes());
+                        }
                     }
 
                     @Override
@@ -83,14 +96,48 @@ final class RouteWatch implements AutoCloseable {
                             noteRefusal(failure);
                             onRefusal.run();
                         }
-                        again(begun);
+                        again(address, context, begun);
                     }
 
                     @Override
                     public void onCompleted() {
-                        again(begun);
+                        again(address, context, begun);
                     }
                 }));
+    }
+
+    private synchronized @Nullable String nextWithoutStream() {
+        List<String> candidates = connections.known();
+        for (int i = 0; i < candidates.size(); i++) {
+            String address = candidates.get(Math.floorMod(nextSeed++, candidates.size()));
+            if (!streams.containsKey(address)) {
+                return address;
+            }
+        }
+        return null;
+    }
+
+    private synchronized void startIn(long delayMs) {
+        if (nextStart != null) {
+            nextStart.cancel(false);
+        }
+        nextStart = timer.schedule(this::start, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Cancels the other streams. Returns false if one of them has answered first. */
+    private boolean keepOnly(String address, Context.CancellableContext stream) {
+        List<Context.CancellableContext> others;
+        synchronized (this) {
+            if (!streams.remove(address, stream)) {
+                return false;
+            }
+            others = List.copyOf(streams.values());
+            streams.clear();
+            streams.put(address, stream);
+            isAnswered = true;
+        }
+        others.forEach(other -> other.cancel(null));
+        return true;
     }
 
     private synchronized void noteRefusal(HoldfastException failure) {
@@ -101,11 +148,11 @@ final class RouteWatch implements AutoCloseable {
         }
     }
 
-    private synchronized void again(long begunNanos) {
-        if (!closed) {
+    private synchronized void again(String address, Context.CancellableContext ended, long begunNanos) {
+        if (streams.remove(address, ended) && !closed) {
+            isAnswered = false;
             shortStreams = System.nanoTime() - begunNanos < SHORT_NANOS ? shortStreams + 1 : 0;
-            long delayMs = shortStreams < connections.known().size() ? RETRY_MS : SLOW_RETRY_MS;
-            timer.schedule(this::start, delayMs, TimeUnit.MILLISECONDS);
+            startIn(shortStreams < connections.known().size() ? RETRY_MS : SLOW_RETRY_MS);
         }
     }
 
@@ -125,13 +172,11 @@ final class RouteWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        Context.CancellableContext last;
+        List<Context.CancellableContext> open;
         synchronized (this) {
             closed = true;
-            last = stream;
+            open = List.copyOf(streams.values());
         }
-        if (last != null) {
-            last.cancel(null);
-        }
+        open.forEach(stream -> stream.cancel(null));
     }
 }

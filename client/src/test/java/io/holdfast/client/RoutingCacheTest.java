@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.v1.GetRoutesResponse;
 import io.holdfast.v1.Node;
@@ -29,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RoutingCacheTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -40,9 +43,11 @@ class RoutingCacheTest {
 
     private static final class Watched extends RouteServiceGrpc.RouteServiceImplBase {
         private final BlockingQueue<StreamObserver<WatchRoutesResponse>> watches = new LinkedBlockingQueue<>();
+        private final BlockingQueue<StreamObserver<WatchRoutesResponse>> cancelled = new LinkedBlockingQueue<>();
 
         @Override
         public void watchRoutes(WatchRoutesRequest request, StreamObserver<WatchRoutesResponse> to) {
+            ((ServerCallStreamObserver<WatchRoutesResponse>) to).setOnCancelHandler(() -> cancelled.add(to));
             watches.add(to);
         }
     }
@@ -206,6 +211,32 @@ class RoutingCacheTest {
         try (RoutingCache cache = told(before.build(), empty)) {
             assertThat(cache.isDeleted("t", 5)).isTrue();
             assertThat(cache.isDeleted("t", 6)).as("it may be there soon").isFalse();
+        }
+    }
+
+    /** A node that starts keeps the stream open, but sends nothing until it has the metadata. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldAlsoAskTheNextNodeAndKeepTheOneThatAnswers(int answering) throws Exception {
+        Server other = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(service)
+                .build()
+                .start();
+        String both = "127.0.0.1:" + server.getPort() + ",127.0.0.1:" + other.getPort();
+        try (Connections two = new Connections(ClientSettings.builder(both).build());
+                RoutingCache cache = new RoutingCache(two, timer)) {
+            var watches = List.of(ScriptedSubjects.next(service.watches), ScriptedSubjects.next(service.watches));
+
+            watches.get(answering)
+                    .onNext(WatchRoutesResponse.newBuilder()
+                            .setRoutes(routes("c", 7, "t", 1))
+                            .build());
+
+            assertThat(cache.partitions("t", PATIENCE, topic -> new CompletableFuture<>()))
+                    .isOne();
+            assertThat(ScriptedSubjects.next(service.cancelled)).isSameAs(watches.get(1 - answering));
+        } finally {
+            other.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
         }
     }
 

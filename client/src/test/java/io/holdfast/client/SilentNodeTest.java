@@ -1,0 +1,68 @@
+package io.holdfast.client;
+
+import static io.holdfast.client.ScriptedSubjects.next;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ConnectivityState;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The first address is that of a paused node: its system accepts connections, and nothing answers. */
+class SilentNodeTest {
+    private final ServerSocket paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final String address = "127.0.0.1:" + paused.getLocalPort();
+
+    SilentNodeTest() throws IOException {}
+
+    @AfterEach
+    void close() throws IOException {
+        paused.close();
+    }
+
+    @Test
+    void shouldSendACallThatCannotBeRepeatedToTheNextNode() throws Exception {
+        try (ScriptedNode node = new ScriptedNode();
+                HoldfastClient client = HoldfastClient.connect(ClientSettings.builder(address + "," + node.address())
+                        .connectTimeout(Duration.ofMillis(500))
+                        .requestTimeout(Duration.ofMinutes(1))
+                        .build())) {
+            client.subjects().publish(Message.of("a.b", "x"));
+
+            var call = next(node.subjects.published);
+            call.to().onCompleted();
+            assertThat(call.request().getRecords(0).getSubject()).isEqualTo("a.b");
+        }
+    }
+
+    @Test
+    void shouldNotTakeTheAddressForAWrongOne() throws InterruptedException {
+        try (Connections connections = new Connections(ClientSettings.builder(address)
+                .connectTimeout(Duration.ofMillis(500))
+                .build())) {
+            while (connections.to(address).getState(true) != ConnectivityState.TRANSIENT_FAILURE) {
+                Thread.sleep(10);
+            }
+
+            assertThat(connections.inVainNanos(address)).isZero();
+        }
+    }
+
+    @Test
+    void shouldSayThatNothingWasSent() {
+        try (HoldfastClient client = HoldfastClient.connect(ClientSettings.builder(address)
+                .connectTimeout(Duration.ofMillis(50))
+                .requestTimeout(Duration.ofSeconds(6))
+                .build())) {
+            assertThatThrownBy(() -> client.topics().create("t", 1, 1))
+                    .hasMessageContaining(address)
+                    .isInstanceOfSatisfying(
+                            HoldfastException.class,
+                            e -> assertThat(e.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED));
+        }
+    }
+}
