@@ -120,7 +120,8 @@ public final class PrintedWorkload extends Workload {
      */
     private void runAndEnd(Random random) {
         Path file = folder.resolve("printed-" + nextFile.incrementAndGet());
-        int way = random.nextInt(4);
+        // A short run has few processes, and those with a pipe may print nothing.
+        int way = random.nextInt(printed.isEmpty() ? 2 : 4);
         try (ConsumeProcess process = way < 2
                 ? ConsumeProcess.toFile(file, arguments("--follow"))
                 : ConsumeProcess.toPipe(file, arguments("--follow"))) {
