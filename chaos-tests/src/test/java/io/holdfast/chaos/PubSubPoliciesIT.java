@@ -142,6 +142,7 @@ class PubSubPoliciesIT extends PubSubCluster {
                                 .isEqualTo(Map.of(expired.get(0).getAckId(), "PERMANENT_FAILURE_INVALID_ACK_ID")));
 
         acknowledge(subscription, latest);
+        assertCode(Code.INVALID_ARGUMENT, () -> setDeadline(subscription, expired, 60));
         assertDrained(subscription);
     }
 

@@ -14,14 +14,15 @@ import java.util.Set;
 
 /**
  * Checks a topic of Google Pub/Sub with ordered subscriptions. {@code pubsub-publish} [key, [v, ...]]; the values of a key rise, and the
- * empty key has no order. {@code pubsub-receive} null, ok [subscription, key, v, message id, processed]; a message that is not processed
+ * empty key has no order. {@code pubsub-receive} null, ok [subscription, key, v, message id, processed, arrival]; the optional
+ * arrival is the number of lines when the message reached the client. A message that is not processed
  * gets a nack. {@code pubsub-ack} [subscription, message id], only with exactly-once delivery. {@code pubsub-end} null, ok [subscription,
  * ...]: these have had time to deliver everything. A publisher's retry may store a value again, at any later place and with another id.
  *
  * <ul>
  *   <li>lost: confirmed, and not processed from a subscription at the end
  *   <li>reordered: confirmed, and first received after a later value of its key
- *   <li>returned: received after its acknowledgement was confirmed
+ *   <li>returned: received, and it arrived after its acknowledgement was confirmed
  *   <li>acknowledged-twice: the acknowledgements of two deliveries of a message were confirmed
  *   <li>unexpected: never published with this key
  * </ul>
@@ -34,8 +35,7 @@ public final class PubSubChecker implements Checker {
     private final Set<Copy> received = new LinkedHashSet<>();
 
     private final Set<Copy> processed = new HashSet<>();
-    /** For each, whether it is at risk. */
-    private final Map<Ack, Boolean> acknowledged = new HashMap<>();
+    private final Map<Ack, Confirmation> acknowledged = new HashMap<>();
 
     private final List<String> ended = new ArrayList<>();
 
@@ -44,6 +44,8 @@ public final class PubSubChecker implements Checker {
     private record Copy(String subscription, Message message) {}
 
     private record Ack(String subscription, String messageId) {}
+
+    private record Confirmation(long index, boolean isAtRisk) {}
 
     @Override
     public String name() {
@@ -66,7 +68,7 @@ public final class PubSubChecker implements Checker {
             switch (event.f()) {
                 case "pubsub-receive" -> received(value);
                 case "pubsub-ack" ->
-                    acknowledged(new Ack(value.get(0).asText(), value.get(1).asText()), event.isAtRisk());
+                    acknowledged(new Ack(value.get(0).asText(), value.get(1).asText()), event);
                 default -> value.forEach(subscription -> ended.add(subscription.asText()));
             }
         }
@@ -83,20 +85,21 @@ public final class PubSubChecker implements Checker {
         if (!published.contains(message)) {
             findings.add("unexpected", copy.toString());
         }
-        if (acknowledged.containsKey(new Ack(copy.subscription(), id))) {
+        Confirmation ack = acknowledged.get(new Ack(copy.subscription(), id));
+        if (ack != null && ack.index() < value.path(5).asLong(Long.MAX_VALUE)) {
             findings.add("returned", copy + " with the id " + id);
         }
     }
 
-    private void acknowledged(Ack ack, boolean isAtRisk) {
-        if (acknowledged.put(ack, isAtRisk) != null) {
+    private void acknowledged(Ack ack, Event event) {
+        if (acknowledged.put(ack, new Confirmation(event.index(), event.isAtRisk())) != null) {
             findings.add("acknowledged-twice", ack.toString());
         }
     }
 
     @Override
     public void rollBack(Rollback rollback) {
-        acknowledged.values().removeIf(rollback::mayRepeat);
+        acknowledged.values().removeIf(ack -> rollback.mayRepeat(ack.isAtRisk()));
     }
 
     @Override

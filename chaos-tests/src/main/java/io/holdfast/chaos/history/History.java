@@ -49,6 +49,11 @@ public final class History implements AutoCloseable {
         return file;
     }
 
+    /** The number of lines so far. */
+    public synchronized long length() {
+        return nextIndex;
+    }
+
     /** A new process number. */
     public synchronized long newProcess() {
         return nextProcess++;

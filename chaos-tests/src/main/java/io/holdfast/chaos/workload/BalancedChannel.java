@@ -2,6 +2,8 @@ package io.holdfast.chaos.workload;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.holdfast.chaos.environment.Environment;
@@ -15,9 +17,11 @@ import java.util.concurrent.TimeUnit;
 final class BalancedChannel extends ManagedChannel {
     private final NodeConnections nodes;
     private final Random random;
+    private final ClientInterceptor[] interceptors;
     private volatile boolean isShutdown;
 
-    BalancedChannel(Environment environment, long seed) {
+    BalancedChannel(Environment environment, long seed, ClientInterceptor... interceptors) {
+        this.interceptors = interceptors;
         nodes = new NodeConnections(environment);
         random = new Random(seed);
     }
@@ -28,7 +32,7 @@ final class BalancedChannel extends ManagedChannel {
         if (isShutdown) {
             node.shutdownNow(); // the connection may be new
         }
-        return node.newCall(method, options);
+        return ClientInterceptors.intercept(node, interceptors).newCall(method, options);
     }
 
     @Override

@@ -131,7 +131,7 @@ public final class PubSubWorkload extends Workload {
     }
 
     private BalancedChannel newChannel() {
-        return new BalancedChannel(environment(), choices.nextLong());
+        return new BalancedChannel(environment(), choices.nextLong(), new PubSubArrivals(history()));
     }
 
     @Override
@@ -222,7 +222,16 @@ public final class PubSubWorkload extends Workload {
             long value = number(message.getData().toByteArray());
             boolean isProcessed = isStopping() || choices.nextInt(NACK_ONE_IN) != 0;
             String key = message.getOrderingKey();
-            history().observe("pubsub-receive", List.of(subscription, key, value, message.getMessageId(), isProcessed));
+            history()
+                    .observe(
+                            "pubsub-receive",
+                            List.of(
+                                    subscription,
+                                    key,
+                                    value,
+                                    message.getMessageId(),
+                                    isProcessed,
+                                    PubSubArrivals.of(message)));
             if (!isProcessed) {
                 reply.nack();
                 return;

@@ -74,6 +74,18 @@ class PubSubCheckerTest {
     }
 
     @Test
+    void shouldJudgeADeliveryThatTheClientHasHeldByItsArrival() {
+        receive("a", "k", 1, 2);
+        told.done(1, "pubsub-ack", list("a", "id-2")); // confirmed by the eighth line
+
+        told.done(1, "pubsub-receive", list("a", "k", 2, "id-2", true, 7));
+        assertThat(anomalies()).isEmpty();
+
+        told.done(1, "pubsub-receive", list("a", "k", 2, "id-2", true, 8));
+        assertThat(anomalies()).containsExactly("returned");
+    }
+
+    @Test
     void shouldFindTwoConfirmedDeliveries() {
         receive("a", "k", 1, 2, 2);
         told.done(1, "pubsub-ack", list("a", "id-2")).done(2, "pubsub-ack", list("a", "id-2"));
