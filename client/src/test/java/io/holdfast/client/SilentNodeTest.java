@@ -16,21 +16,23 @@ import org.junit.jupiter.api.Test;
 class SilentNodeTest {
     private final ServerSocket paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final String address = "127.0.0.1:" + paused.getLocalPort();
+    /** It also loads gRPC before any timeout runs. */
+    private final ScriptedNode node = new ScriptedNode();
 
     SilentNodeTest() throws IOException {}
 
     @AfterEach
     void close() throws IOException {
+        node.close();
         paused.close();
     }
 
     @Test
     void shouldSendACallThatCannotBeRepeatedToTheNextNode() throws Exception {
-        try (ScriptedNode node = new ScriptedNode();
-                HoldfastClient client = HoldfastClient.connect(ClientSettings.builder(address + "," + node.address())
-                        .connectTimeout(Duration.ofMillis(500))
-                        .requestTimeout(Duration.ofMinutes(1))
-                        .build())) {
+        try (HoldfastClient client = HoldfastClient.connect(ClientSettings.builder(address + "," + node.address())
+                .connectTimeout(Duration.ofMillis(500))
+                .requestTimeout(Duration.ofMinutes(1))
+                .build())) {
             client.subjects().publish(Message.of("a.b", "x"));
 
             var call = next(node.subjects.published);
@@ -41,9 +43,8 @@ class SilentNodeTest {
 
     @Test
     void shouldNotTakeTheAddressForAWrongOne() throws InterruptedException {
-        try (Connections connections = new Connections(ClientSettings.builder(address)
-                .connectTimeout(Duration.ofMillis(500))
-                .build())) {
+        try (Connections connections =
+                new Connections(ClientSettings.builder(address).build())) {
             while (connections.to(address).getState(true) != ConnectivityState.TRANSIENT_FAILURE) {
                 Thread.sleep(10);
             }

@@ -12,6 +12,7 @@ import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.v1.ItemError;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -102,7 +103,8 @@ public final class GrpcErrors {
         for (Throwable one = cause; one != null; one = one.getCause()) {
             if (one instanceof ConnectException
                     || one instanceof NoRouteToHostException
-                    || one instanceof UnknownHostException) {
+                    || one instanceof UnknownHostException
+                    || one instanceof SslHandshakeTimeoutException) {
                 return true;
             }
         }

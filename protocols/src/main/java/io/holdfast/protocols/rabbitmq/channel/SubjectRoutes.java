@@ -80,7 +80,7 @@ final class SubjectRoutes {
         return made;
     }
 
-    /** Null if it has no queue.  */
+    /** Null if it has no queue. */
     @Nullable
     Match route(LiveMessage live) {
         if (!hasBindings()
