@@ -45,7 +45,7 @@ final class BatchWatch {
         routes.forget(routesChanged);
     }
 
-    private void onRoutes() {
+    void onRoutes() {
         synchronized (lock) {
             accumulator.adoptRoutes();
             leaveDeletedTopics();

@@ -50,6 +50,11 @@ final class KeyRanges {
         return topicId;
     }
 
+    /** Whether the topic is not known. */
+    boolean isEmpty() {
+        return versions.isEmpty();
+    }
+
     /** Whether ranges of hashes place the keys. Otherwise Kafka's partitioner does. */
     boolean isByRange() {
         return !isKafkas;

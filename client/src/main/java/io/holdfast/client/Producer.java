@@ -162,11 +162,17 @@ public final class Producer implements AutoCloseable {
             memory.awaitRoomFor(bytes, settings.deliveryTimeout());
             checkNotClosed();
             identity.checkUsable();
-            if (transaction != null) {
-                transaction.add();
+            if (accumulator.knows(record.topic())) {
+                if (transaction != null) {
+                    transaction.add();
+                }
+                sender.pump(accumulator.add(record, log, bytes, callback));
+                return;
             }
-            sender.pump(accumulator.add(record, log, bytes, callback));
         }
+        // The topic was deleted, or created again, since the producer or this call looked at the routes.
+        watch.onRoutes();
+        queue(record, callback, transaction);
     }
 
     private void checkNotClosed() {

@@ -58,6 +58,11 @@ final class RecordAccumulator {
         return buffers.values();
     }
 
+    /** Whether the routes that it has adopted have the topic. */
+    boolean knows(String topic) {
+        return !placement.ranges(topic).isEmpty();
+    }
+
     /**
      * Adds a record to the open batch of its partition.
      *

@@ -65,6 +65,49 @@ class ProducerFateTest {
                 .build());
     }
 
+    @Test
+    void shouldSendToANewTopicThatTheClientKnowsBeforeTheProducer() throws Exception {
+        node.publish = ProducerFateTest::store;
+        ClientTimer timer = new ClientTimer();
+        Callbacks callbacks = new Callbacks(timer);
+        CompletableFuture<Void> deleted = new CompletableFuture<>();
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        try (Connections connections =
+                        new Connections(ClientSettings.builder(node.address()).build());
+                RoutingCache routes = new RoutingCache(connections, timer)) {
+            routes.onChange(() -> {
+                if (routes.topicId("t") == 2) {
+                    sent.join();
+                }
+            });
+            try (Producer producer = new Producer(
+                    ProducerSettings.DEFAULT,
+                    null,
+                    connections,
+                    routes,
+                    timer,
+                    callbacks,
+                    new UnaryCalls(connections, LONG),
+                    new TopicCheck(connections))) {
+                send(producer).join();
+                routes.onChange(() -> {
+                    if (routes.topicId("t") == 0) {
+                        deleted.complete(null);
+                    }
+                });
+                node.replaceTopic(0);
+                assertThat(deleted).succeedsWithin(LONG);
+                node.replaceTopic(2);
+
+                assertThat(send(producer)).succeedsWithin(LONG);
+            }
+        } finally {
+            sent.complete(null);
+            callbacks.close();
+            timer.shutdownNow();
+        }
+    }
+
     private static HoldfastException failureOf(CompletableFuture<?> sent) throws Exception {
         try {
             sent.get(LONG.toSeconds(), TimeUnit.SECONDS);
