@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * would keep all calls waiting for the handshake. After the failure they are refused as not sent, and can go to another node. Thread-safe.
  */
 final class HandshakeTimeout implements ChannelFactory<NioSocketChannel> {
-    /** So that a node that is only slow can be reached. Calls do not wait for these further attempts. */
+    /** So that a node that is only slow can be reached. Only calls after {@link Connections#afresh} wait for these attempts. */
     private static final int FACTOR_AFTER_FAILURE = 10;
 
     private final Duration timeout;
