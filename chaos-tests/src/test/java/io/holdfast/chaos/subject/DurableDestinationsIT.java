@@ -302,6 +302,31 @@ class DurableDestinationsIT {
     }
 
     @Test
+    void shouldRelayAcknowledgedRecordsBeforeABindingOfAnAlternateExchangeEnds() throws Exception {
+        client.topics()
+                .create(
+                        "postcards",
+                        TopicConfig.builder().subjects(List.of("postcard.>")).build());
+        channel.exchangeDeclare("unsorted", "fanout", true);
+        channel.exchangeDeclare("sorting", "direct", true, false, Map.of("alternate-exchange", "unsorted"));
+        channel.exchangeBind("sorting", SUBJECTS, "postcard.#");
+        channel.queueDeclare("pigeonhole", true, false, false, Map.of());
+        channel.queueBind("pigeonhole", "unsorted", "");
+        try (Producer undecided = soonAborting("postman");
+                Producer producer = client.newProducer()) {
+            undecided
+                    .beginTransaction()
+                    .send(record("postcards", "postcard.a", 0))
+                    .join();
+            producer.send(record("postcards", "postcard.a", 1)).join();
+
+            channel.queueUnbind("pigeonhole", "unsorted", "");
+
+            assertThat(drain("pigeonhole")).containsExactly("postcard.a=1");
+        }
+    }
+
+    @Test
     void shouldRelayAcknowledgedRecordsBeforeTheirNamespaceIsDeleted() throws Exception {
         client.exchanges().declareNamespace("branch");
         String topic = client.exchanges()
@@ -343,6 +368,9 @@ class DurableDestinationsIT {
         client.topics().create("stranded", 1, 1);
         bind("lifeboat", "stranded", Map.of());
         bind("bystander", "elsewhere", Map.of());
+        channel.exchangeDeclare("aside", "fanout", true);
+        channel.exchangeBind("aside", SUBJECTS, "elsewhere");
+        channel.queueBind("bystander", "aside", "");
         try (Device device = device("sailor")) {
             device.publish(2, "stranded=0");
         }
@@ -351,6 +379,7 @@ class DurableDestinationsIT {
         cluster.stop(stopped);
         try {
             client.exchanges().unbind(Binding.toQueue(SUBJECTS, "bystander", "elsewhere"));
+            client.exchanges().unbind(Binding.toExchange(SUBJECTS, "aside", "elsewhere"));
             client.topics().delete("stranded");
 
             awaitDeleted("stranded");

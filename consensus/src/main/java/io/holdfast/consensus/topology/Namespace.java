@@ -9,7 +9,6 @@ import io.holdfast.v1.TypedValue;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
@@ -118,13 +117,6 @@ public final class Namespace {
         return StreamSupport.stream(bindings.from(first).spliterator(), false)
                 .takeWhile(first::sharesDestination)
                 .toList();
-    }
-
-    /** Whether a binding leads to the exchange. */
-    public boolean isDestination(String exchange) {
-        BindingKey first = BindingKey.first(false, exchange);
-        Iterator<Binding> from = bindings.from(first).iterator();
-        return from.hasNext() && first.sharesDestination(from.next());
     }
 
     /** The size of all rows. */

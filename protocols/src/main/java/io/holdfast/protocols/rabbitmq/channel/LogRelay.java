@@ -97,6 +97,9 @@ final class LogRelay implements AutoCloseable {
 
     /** Completes when the records that all topics have acknowledged are in the queues with these names, as far as these have room. */
     CompletableFuture<Void> awaitAll(RequestContext context, Predicate<String> queues) {
+        if (!routes.hasBindings()) {
+            return CompletableFuture.completedFuture(null);
+        }
         Stream<TopicRow> homes =
                 node.state().image().topics().values().stream().filter(topic -> mayHaveRecords(topic, queues));
         RequestContext limited = context.withDeadline(context.left());

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Declares and deletes exchanges and bindings for AMQP, STOMP and the API, with the permissions that each step needs. Methods throw or fail
@@ -92,7 +93,8 @@ final class ExchangeChanges {
         DeclarationRules.checkNotDefault(name);
         DeclarationRules.checkNotReserved("exchange", name);
         access.check(context, "DeleteExchange", ExchangeAccess.exchange(ACTION_DELETE, namespace, name));
-        return remove(context, !ifUnused && !planOnly && mayGetSubjects(namespace, name), any -> true, image -> {
+        Namespace root = ifUnused || planOnly ? null : rootIfRelayed(namespace, name);
+        return remove(context, root == null ? null : ExchangeGraph.queuesFrom(root, name), image -> {
             Namespace found = TopologyLookups.namespace(image, namespace);
             if (ifUnused && !found.bindingsFrom(name).isEmpty()) {
                 throw Refusal.of(
@@ -154,11 +156,7 @@ final class ExchangeChanges {
 
     CompletableFuture<Boolean> unbind(RequestContext context, Binding binding, long connection) {
         List<Need> needs = checked(context, "Unbind", binding);
-        DeclaredQueue known = topology.queue(binding.getNamespace(), binding.getQueue());
-        boolean isDurable = binding.hasExchange() || (known != null && known.hasLogged());
-        boolean endsRelay = isDurable && mayGetSubjects(binding.getNamespace(), binding.getSource());
-        Predicate<String> losing = binding.hasQueue() ? binding.getQueue()::equals : any -> true;
-        return remove(context, endsRelay, losing, image -> {
+        return remove(context, relayedThrough(binding), image -> {
             Namespace namespace = TopologyLookups.namespace(image, binding.getNamespace());
             DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
             if (queue != null && !topology.hosts().hasEnded(queue)) {
@@ -172,20 +170,34 @@ final class ExchangeChanges {
         });
     }
 
-    /** @param endsRelay whether records that are on their way from the log may need a binding that the plan removes */
+    /** @param losing the queues whose records from the log may need a binding that the plan removes; null if there are none */
     private CompletableFuture<Boolean> remove(
             RequestContext context,
-            boolean endsRelay,
-            Predicate<String> losing,
+            @Nullable Predicate<String> losing,
             Function<MetadataImage, TopologyStep<Boolean>> plan) {
-        return endsRelay
+        return losing != null
                 ? gate.beforeUnbinding(context, losing).thenCompose(ok -> changes.run(context, plan))
                 : changes.run(context, plan);
     }
 
-    private boolean mayGetSubjects(String namespace, String exchange) {
+    private @Nullable Predicate<String> relayedThrough(Binding binding) {
+        DeclaredQueue known = topology.queue(binding.getNamespace(), binding.getQueue());
+        boolean isDurable = binding.hasExchange() || (known != null && known.hasLogged());
+        Namespace root = isDurable ? rootIfRelayed(binding.getNamespace(), binding.getSource()) : null;
+        if (root == null) {
+            return null;
+        }
+        return binding.hasQueue() ? binding.getQueue()::equals : ExchangeGraph.queuesFrom(root, binding.getExchange());
+    }
+
+    /** Null unless records from the log can reach the exchange. */
+    private @Nullable Namespace rootIfRelayed(String namespace, String exchange) {
         Namespace root = namespace.equals(DeclaredNames.ROOT) ? topology.view().get(namespace) : null;
-        return root != null && (exchange.equals(ExchangeAccess.SUBJECTS) || root.isDestination(exchange));
+        boolean isReached = root != null
+                && (exchange.equals(ExchangeAccess.SUBJECTS)
+                        || ExchangeGraph.exchangesFrom(root, ExchangeAccess.SUBJECTS)
+                                .contains(exchange));
+        return isReached ? root : null;
     }
 
     private List<Need> checked(RequestContext context, String call, Binding binding) {
