@@ -4,6 +4,7 @@ import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueConsumer;
 import io.holdfast.client.QueueDelivery;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,16 +36,11 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the records of a topic. The records of each partition are in order.",
             "",
-            "Ends at the current end of the topic. With --follow it waits for new records instead."
+            "Ends at the current end of the topic. With --follow it waits for new records instead.",
+            "With a group, it ends when no more records come, and fails if a leader does not answer."
         })
 final class ConsumeCommand implements Callable<Integer> {
-    /** How long to wait for the first record of a group. This is longer than a client takes to find out that a node is unreachable. */
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(10);
-
-    /** How long to wait for each further record of a group. */
-    private static final Duration NEXT_PATIENCE = Duration.ofSeconds(1);
-
-    private static final Duration FOLLOW_PATIENCE = Duration.ofMillis(200);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -233,19 +230,19 @@ final class ConsumeCommand implements Callable<Integer> {
                 UntilInterrupted interrupt = new UntilInterrupted();
                 GroupConsumer consumer = client.newGroupConsumer(settings)) {
             long printed = 0;
-            Duration patience = FIRST_PATIENCE;
+            IdleWait idle = idleWait(client.topics());
             while (printed < count && !interrupt.isWanted()) {
-                List<ReceivedRecord> polled = consumer.poll(follow ? FOLLOW_PATIENCE : patience);
-                if (polled.isEmpty() && !follow) {
+                List<ReceivedRecord> polled = consumer.poll(POLL_TIMEOUT);
+                if (polled.isEmpty() && !follow && idle.isOver()) {
                     break;
                 }
                 List<ReceivedRecord> records = polled.subList(0, (int) Math.min(polled.size(), count - printed));
                 out.printForGood(records);
                 if (!records.isEmpty()) {
                     consumer.commit(records.get(records.size() - 1));
+                    idle.noteRecords();
                 }
                 printed += records.size();
-                patience = NEXT_PATIENCE;
             }
             if (consumer.assignment().isEmpty()) {
                 Output.error("no partition was assigned: other members own them, or their sessions have not expired"
@@ -271,15 +268,14 @@ final class ConsumeCommand implements Callable<Integer> {
                 UntilInterrupted interrupt = new UntilInterrupted();
                 QueueConsumer consumer = client.newQueueConsumer(settings)) {
             long printed = 0;
-            long idleSince = System.nanoTime();
+            IdleWait idle = idleWait(client.topics());
             while (printed < count && !interrupt.isWanted()) {
                 List<QueueDelivery> batch = poll(consumer, Math.min(settings.prefetch(), count - printed));
                 if (!batch.isEmpty()) {
                     accepted.acceptAfter(out::printForGood, batch);
                     printed += batch.size();
-                    idleSince = System.nanoTime();
-                } else if (!follow
-                        && System.nanoTime() - idleSince >= (printed == 0 ? FIRST_PATIENCE : NEXT_PATIENCE).toNanos()) {
+                    idle.noteRecords();
+                } else if (!follow && idle.isOver()) {
                     break;
                 }
             }
@@ -287,10 +283,26 @@ final class ConsumeCommand implements Callable<Integer> {
         return accepted.report() ? 0 : Main.EXIT_FAILED;
     }
 
+    private IdleWait idleWait(TopicAdmin topics) {
+        if (follow || anyReplica.isSet()) {
+            return new IdleWait(List::of, () -> {}, System::nanoTime);
+        }
+        return new IdleWait(
+                () -> chosen(topics).map(PartitionDescription::leaderNode).toList(),
+                () -> topics.offsets(
+                        chosen(topics).map(PartitionDescription::partition).toList(), Position.latest()),
+                System::nanoTime);
+    }
+
+    private Stream<PartitionDescription> chosen(TopicAdmin topics) {
+        return topics.partitions(topic).stream()
+                .filter(one -> partition == null || partition == one.partition().partition());
+    }
+
     /** Records that are available now, or else the next record if it arrives soon. */
     private static List<QueueDelivery> poll(QueueConsumer consumer, long countMax) {
         List<QueueDelivery> batch = new ArrayList<>();
-        QueueDelivery next = consumer.poll(FOLLOW_PATIENCE);
+        QueueDelivery next = consumer.poll(POLL_TIMEOUT);
         while (next != null) {
             batch.add(next);
             next = batch.size() < countMax ? consumer.poll(Duration.ZERO) : null;
