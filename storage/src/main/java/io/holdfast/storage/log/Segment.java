@@ -221,10 +221,29 @@ final class Segment implements Closeable {
                                     .nextOffset());
             end = gone.endOfOthers(inBatch);
             if (end == inBatch) {
+                end = beforeEmptiedBatch(end, gone);
+            }
+            if (end == inBatch) {
                 return end;
             }
         }
         return -1;
+    }
+
+    /**
+     * The start of the batch that has the offset before {@code end} if none of its records is left; otherwise {@code end}. The set lacks the
+     * records that a rewrite has dropped, so only the bytes can tell.
+     */
+    private long beforeEmptiedBatch(long end, OffsetSet gone) throws IOException {
+        if (name().generation() == 0 || gone.isEmpty()) {
+            return end;
+        }
+        BatchEntry batch = index.get(index.lastAtMost(BatchEntry::baseOffset, end - 1));
+        boolean isEmptied = gone.hasAny(batch.baseOffset(), batch.nextOffset())
+                && BatchReads.read(this, batch.baseOffset(), end, 1, gone, ReadMemory.FRESH)
+                        .batches()
+                        .isEmpty();
+        return isEmptied ? batch.baseOffset() : end;
     }
 
     /** Lowest Raft index that a frame of this segment can have. */

@@ -644,6 +644,22 @@ class PartitionLogTest {
     }
 
     @Test
+    void shouldNotEndAtARewrittenBatchWhoseOtherRecordsWereRemoved() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        append(log, 1, "kept");
+        append(log, 2, "third", "second", "first");
+        log.remove(List.of(new OffsetRange(3, 4)));
+        SegmentRewrite rewrite = log.rewrite(2, Long.MAX_VALUE, Long.MAX_VALUE);
+        assertThat(rewrite.run(() -> false)).isTrue();
+        assertThat(log.replace(rewrite)).isTrue();
+
+        log.remove(List.of(new OffsetRange(2, 3)));
+        assertThat(log.recordsEnd(4)).isBetween(2L, 4L);
+        log.remove(List.of(new OffsetRange(1, 2)));
+        assertThat(log.recordsEnd(4)).isEqualTo(1);
+    }
+
+    @Test
     void shouldRewriteForOneRemovedRecordOnlyAfterCompaction() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         for (int index = 1; index <= 5; index++) {
