@@ -281,6 +281,15 @@ class PartitionLogSimulationTest {
             }
         }
 
+        /** The values of a batch count down to 1. */
+        private int endOfBatch(int offset) {
+            if (offset < 0) {
+                return 0;
+            }
+            String value = model.get(offset);
+            return offset + Character.digit(value.charAt(value.lastIndexOf('.') + 1), 10);
+        }
+
         private void check() throws Exception {
             BitSet gone = new BitSet();
             removed.values().forEach(ranges -> ranges.forEach(r -> gone.set((int) r.from(), (int) r.until())));
@@ -291,10 +300,11 @@ class PartitionLogSimulationTest {
                 }
             }
             assertThat(Batches.readAll(log, 1 + random.nextInt(2000))).isEqualTo(expected);
-            // A rewritten batch still covers the offsets of removed records at its end, which has fewer than 4.
             int until = Math.max(modelStart, model.size() - (int) applied % 30);
             long end = Math.max(modelStart, gone.previousClearBit(until - 1) + 1);
-            assertThat(log.recordsEnd(until)).isBetween(end, Math.min(until, end + 3));
+            // A batch that still has a record may count whole, also if that record is beyond the limit.
+            int wholeEnd = endOfBatch(gone.previousClearBit(endOfBatch(until - 1) - 1));
+            assertThat(log.recordsEnd(until)).isBetween(end, Math.max(end, Math.min(until, wholeEnd)));
             for (Entry entry : entries.values()) {
                 if (entry.batch != null) {
                     try {
