@@ -15,7 +15,6 @@ import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.TopicAdmin;
-import io.holdfast.client.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
             "Prints the records of a topic. The records of each partition are in order.",
             "",
             "Ends at the current end of the topic. With --follow it waits for new records instead.",
-            "With a group, it ends when no more records come, and fails if a leader does not answer."
+            "With a group, it ends when no more records come. Without --any-replica, it fails if a leader does not answer."
         })
 final class ConsumeCommand implements Callable<Integer> {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
@@ -177,13 +176,7 @@ final class ConsumeCommand implements Callable<Integer> {
         if (!(from instanceof Position.Offset asked)) {
             return;
         }
-        List<TopicPartition> partitions = new ArrayList<>();
-        for (int i = 0; i < topics.get(topic).config().partitions(); i++) {
-            if (partition == null || partition == i) {
-                partitions.add(TopicPartition.of(topic, i));
-            }
-        }
-        long end = topics.offsets(partitions, Position.latest()).stream()
+        long end = ends(topics).stream()
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(Long.MAX_VALUE); // the reader reports that the partition does not exist
@@ -289,9 +282,13 @@ final class ConsumeCommand implements Callable<Integer> {
         }
         return new IdleWait(
                 () -> chosen(topics).map(PartitionDescription::leaderNode).toList(),
-                () -> topics.offsets(
-                        chosen(topics).map(PartitionDescription::partition).toList(), Position.latest()),
+                () -> ends(topics),
                 System::nanoTime);
+    }
+
+    private List<Long> ends(TopicAdmin topics) {
+        return topics.offsets(
+                chosen(topics).map(PartitionDescription::partition).toList(), Position.latest());
     }
 
     private Stream<PartitionDescription> chosen(TopicAdmin topics) {

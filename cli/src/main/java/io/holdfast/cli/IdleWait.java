@@ -51,7 +51,8 @@ final class IdleWait {
         awaitLeaders.run();
         List<Integer> present = leaders.get();
         long answered = clock.getAsLong();
-        if (isExtended || (present.equals(knownLeaders) && answered - asked < FOR_NEXT_RECORD.toNanos())) {
+        boolean needsNoMoreTime = isExtended || answered - asked < FOR_NEXT_RECORD.toNanos();
+        if (present.equals(knownLeaders) && needsNoMoreTime) {
             return true;
         }
         knownLeaders = present;

@@ -32,6 +32,16 @@ class IdleWaitTest {
     }
 
     @Test
+    void shouldWaitAgainAfterASecondFailover() {
+        leader = 2;
+        seconds = 10;
+        assertThat(wait.isOver()).isFalse();
+        leader = 3;
+
+        assertThat(end()).isEqualTo(10 + 20 + 20);
+    }
+
+    @Test
     void shouldWaitOnceForLeadersThatAnswerLate() {
         answerSeconds = 3;
 
