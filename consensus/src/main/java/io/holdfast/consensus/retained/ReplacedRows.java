@@ -1,10 +1,12 @@
 package io.holdfast.consensus.retained;
 
+import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.holdfast.internal.v1.RetainChange;
 import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.internal.v1.RetainedRow;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,15 +17,28 @@ public final class ReplacedRows {
     private static final int BYTES_MAX = 8 << 20;
     private static final int ENTRY_BYTES = 300;
 
-    private final Cache<RetainWriter, Replaced> byWriter = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(BYTES_MAX)
-            .<RetainWriter, Replaced>weigher(
-                    (writer, replaced) -> ENTRY_BYTES + (replaced.row == null ? 0 : replaced.row.getSerializedSize()))
-            .build();
+    /** Far longer than a message waits for the answer of its topic. */
+    static final Duration KEPT = Duration.ofMinutes(10);
+
+    private final Cache<RetainWriter, Replaced> byWriter;
 
     /** @param isWithdrawn about the change that has replaced the row */
     private record Replaced(@Nullable RetainedRow row, boolean isWithdrawn) {}
+
+    public ReplacedRows() {
+        this(Ticker.systemTicker());
+    }
+
+    ReplacedRows(Ticker clock) {
+        byWriter = CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .ticker(clock)
+                .expireAfterWrite(KEPT)
+                .maximumWeight(BYTES_MAX)
+                .<RetainWriter, Replaced>weigher((writer, replaced) ->
+                        ENTRY_BYTES + (replaced.row == null ? 0 : replaced.row.getSerializedSize()))
+                .build();
+    }
 
     void add(RetainWriter writer, @Nullable RetainedRow row) {
         byWriter.put(writer, new Replaced(row, false));
