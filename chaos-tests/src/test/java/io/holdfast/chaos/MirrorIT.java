@@ -181,6 +181,31 @@ class MirrorIT {
         assertThat(second.client().schedules().list("jobs", "", 10).records()).isEmpty();
     }
 
+    @Test
+    void shouldRelayWaitingRecordsOfFormerSubjectsAfterAPromotion() throws Exception {
+        first.client()
+                .topics()
+                .create("relay-from", TopicConfig.builder().subjects("tick.>").build());
+        ExchangeAdmin exchanges = first.client().exchanges();
+        exchanges.declare(QueueDeclaration.of("relay-to")
+                .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
+        exchanges.bind(Binding.toQueue("amq.topic", "relay-to", "tick.#"));
+        exchanges.publish(ExchangeMessage.of("", "relay-to", "done first"));
+        try (Producer producer = first.client().newProducer()) {
+            producer.send(ProducerRecord.of("relay-from", null, "done later".getBytes(UTF_8))
+                            .withSubject("tick.a"))
+                    .join();
+        }
+        first.client().topics().update("relay-from", config -> config.subjects("tock.>"));
+        copy("relay-from");
+        copy("relay-to");
+
+        second.promote(first, "relay-*");
+
+        assertThat(second.run(0, "consume relay-to --queue declared -n 1")).contains("done first");
+        assertThat(second.run(0, "consume relay-to --queue declared -n 1")).contains("done later");
+    }
+
     private static List<String> work(MirrorSite site, int count) {
         return work(site, "jobs", "declared", count);
     }

@@ -222,6 +222,43 @@ class BackupCutTest {
     }
 
     @Test
+    void shouldRelayTheRecordsOfSubjectsThatAreNoLongerListed() {
+        StoredRelay relay = new StoredRelay(client);
+        relay.writeFirst();
+        relay.writeSecond();
+        relay.replaceSubjects();
+        backUp(folder);
+
+        restore(folder);
+
+        relay.assertAllArrive();
+    }
+
+    @Test
+    void shouldRestoreScheduledRecordsOfSubjectsThatAreNoLongerListed() {
+        client.topics()
+                .create(
+                        "ticks",
+                        TopicConfig.builder().subjects("tick.>", "tock.>").build());
+        try (Producer producer = client.newProducer()) {
+            for (String subject : List.of("tick.a", "tock.a")) {
+                producer.send(record("ticks", subject)
+                                .withSubject(subject)
+                                .withDeliverAt(Instant.now().plusSeconds(3600)))
+                        .join();
+            }
+        }
+        client.topics().update("ticks", config -> config.subjects("tock.>"));
+        backUp(folder);
+
+        restore(folder);
+
+        assertThat(client.schedules().list("ticks", "", 10).records())
+                .map(one -> new String(one.record().value(), UTF_8))
+                .containsExactlyInAnyOrder("tick.a", "tock.a");
+    }
+
+    @Test
     void shouldRelayRestoredRecordsThatTheRelayHasPassed() {
         client.topics().create("ticks", TopicConfig.builder().subjects("tick.>").build());
         QueueLeases bound = queue("bound", Map.of());

@@ -276,8 +276,8 @@ class FixtureWriterTest {
                     node.stop(PATIENCE);
                     cluster.start(PATIENCE);
                     relay.writeSecond();
-                    node.kill();
-                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-relay.zip"));
+                    relay.replaceSubjects();
+                    keepWithBackup(node, level, "relay");
                 }
             }
         } finally {

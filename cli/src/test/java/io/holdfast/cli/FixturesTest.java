@@ -414,6 +414,16 @@ class FixturesTest {
     }
 
     @Test
+    void shouldContinueTheRelayOfFormerSubjectsFromABackup() throws Exception {
+        try (Node node = OneNode.start(folder.resolve("data"), host);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("backup", "restore", unzip(3, "relay-backup").toString(), "-a", node.address());
+
+            new StoredRelay(client).assertAllArrive();
+        }
+    }
+
+    @Test
     void shouldOpenARecoveredPartition() throws Exception {
         try (Node node = OneNode.start(unzip(3, "ratis-recovery"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {

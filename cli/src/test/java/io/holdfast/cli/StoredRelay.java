@@ -36,6 +36,10 @@ record StoredRelay(HoldfastClient client) {
         write("in the log");
     }
 
+    void replaceSubjects() {
+        client.topics().update("ticks", config -> config.subjects("tock.>"));
+    }
+
     private void write(String text) {
         try (Producer producer = client.newProducer()) {
             producer.send(ProducerRecord.of("ticks", null, text.getBytes(UTF_8)).withSubject("tick.a"))

@@ -17,8 +17,9 @@ public record BackupCut(
      * A topic.
      *
      * @param deleted whether it only stays for the dead letters of its groups, under a made-up name
+     * @param formerSubjects filters that it has stopped listing, and when, in milliseconds since 1970
      */
-    public record Log(Topic topic, List<Partition> partitions, boolean deleted) {}
+    public record Log(Topic topic, List<Partition> partitions, boolean deleted, Map<String, Long> formerSubjects) {}
 
     /**
      * The records from {@code start} to before {@code end}.

@@ -14,6 +14,7 @@ import io.holdfast.v1.TopicCut;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -106,6 +107,15 @@ public final class BackupCuts {
     /** Lets a topic keep its records for a consumer group that has no offsets in it. */
     public void restoreInterest(String topic, String group) {
         restore(TopicPartition.of(topic, 0), RestoreProgressRequest.newBuilder().setConsumerGroup(group));
+    }
+
+    /** Lets the waiting records of these subjects reach bound queues. Call it before {@link #restoreUnrelayed}. */
+    public void restoreFormerSubjects(String topic, Map<String, Long> formerSubjects) {
+        if (!formerSubjects.isEmpty()) {
+            restore(
+                    TopicPartition.of(topic, 0),
+                    RestoreProgressRequest.newBuilder().putAllFormerSubjects(formerSubjects));
+        }
     }
 
     /** Takes records to the queues that are bound to their subjects. Beyond 2,000 ranges, queues also get the records between them. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param identity CLUSTER/TOPIC, by their ids
  * @param definition its settings and keys: a serialized {@code holdfast.v1.TopicDefinition}
  * @param keepTombstones null unless it is compacted
+ * @param formerSubjects see {@link BackupCut.Log}
  * @param projects of its queue groups; see {@link ProjectBackups#export}
  */
 public record MirroredTopic(
@@ -18,6 +19,7 @@ public record MirroredTopic(
         String identity,
         byte[] definition,
         @Nullable Duration keepTombstones,
+        Map<String, Long> formerSubjects,
         List<Partition> partitions,
         List<BackupCut.Queue> queueGroups,
         Map<String, byte[]> projects) {

@@ -1,11 +1,14 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Maps;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.QueueGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param time when the cut was complete, ISO 8601
  * @param deletedTopics they are in the backup only for the dead letters of {@code deletedGroups}
  * @param interest consumer groups that read a topic even without an offset in it
+ * @param formerSubjects by topic, for those with unrelayed or scheduled records
  */
 record CutPart(
         String time,
@@ -22,7 +26,12 @@ record CutPart(
         List<Unrelayed> unrelayed,
         List<GroupOfTopic> interest,
         List<GroupOfTopic> deletedGroups,
-        List<String> deletedTopics) {
+        List<String> deletedTopics,
+        Map<String, Map<String, Long>> formerSubjects) {
+    CutPart {
+        formerSubjects = Objects.requireNonNullElse(formerSubjects, Map.of()); // it is optional in the file
+    }
+
     /** The opaque state of a queue group in a partition, beyond its floor. */
     record QueueParts(String topic, String group, int partition, List<byte[]> settled, List<byte[]> deadLetters) {}
 
@@ -33,7 +42,13 @@ record CutPart(
 
     static CutPart of(BackupCut cut, String time) {
         CutPart part = new CutPart(
-                time, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+                time,
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new TreeMap<>());
         cut.logs().forEach(part::addLog);
         cut.queueGroups().forEach(part::addQueue);
         Map<Long, String> names = SnapshotParts.names(cut);
@@ -49,6 +64,11 @@ record CutPart(
         if (log.deleted()) {
             deletedTopics.add(log.topic().name());
             return;
+        }
+        boolean hasWaiting = log.partitions().stream()
+                .anyMatch(one -> !one.unrelayed().isEmpty() || one.schedule().records() > 0);
+        if (hasWaiting && !log.formerSubjects().isEmpty()) {
+            formerSubjects.put(log.topic().name(), log.formerSubjects());
         }
         for (int p = 0; p < log.partitions().size(); p++) {
             List<Long> ranges = log.partitions().get(p).unrelayed();
@@ -74,7 +94,7 @@ record CutPart(
     /** An empty one if there is no backup, or it has none. */
     static CutPart in(@Nullable Snapshot backup) {
         CutPart part = backup == null ? null : backup.cut();
-        return part != null ? part : new CutPart("", List.of(), List.of(), List.of(), List.of(), List.of());
+        return part != null ? part : new CutPart("", List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
     }
 
     /** Whether the group is in the backup only for its dead letters. */
@@ -91,6 +111,7 @@ record CutPart(
                 deletedGroups.stream()
                         .filter(one -> topics.contains(one.topic()))
                         .toList(),
-                deletedTopics.stream().filter(topics::contains).toList());
+                deletedTopics.stream().filter(topics::contains).toList(),
+                Maps.filterKeys(formerSubjects, topics::contains));
     }
 }

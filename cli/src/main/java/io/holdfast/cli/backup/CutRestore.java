@@ -40,7 +40,8 @@ final class CutRestore {
     void checkFeatureLevel() throws IOException {
         boolean isNeeded = choice.isWhole()
                 ? !Stream.of(cut.queues(), cut.unrelayed(), cut.interest(), cut.deletedGroups())
-                        .allMatch(List::isEmpty)
+                                .allMatch(List::isEmpty)
+                        || !cut.formerSubjects().isEmpty()
                 : cut.queues().stream()
                         .anyMatch(one -> choice.topics().containsKey(one.topic())
                                 && !one.settled().isEmpty());
@@ -67,6 +68,17 @@ final class CutRestore {
 
     boolean isDeleted(QueueGroupPart group) {
         return cut.isDeleted(group);
+    }
+
+    /** Call it before the scheduled and the unrelayed records. */
+    void restoreFormerSubjects(GroupRestore groups) {
+        if (choice.isWhole()) {
+            cut.formerSubjects()
+                    .forEach((topic, filters) -> groups.attempt(
+                            "the former subjects of topic " + topic,
+                            List.of(topic),
+                            () -> cuts.restoreFormerSubjects(topic, filters)));
+        }
     }
 
     /** Call it when the group is at its floors, and still paused. */

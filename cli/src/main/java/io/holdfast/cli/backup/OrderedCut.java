@@ -151,7 +151,7 @@ final class OrderedCut implements CutSource {
                     start, Math.max(start, ends.get(p)), 0, keys, List.of(), List.of(), BackupCut.Schedule.EMPTY));
         }
         skipped.put(topic.id(), copier.checkSkippedOffsets(topic));
-        return new BackupCut.Log(topic, partitions, false);
+        return new BackupCut.Log(topic, partitions, false, Map.of());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
@@ -7,14 +8,20 @@ import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
+import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectFilter;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -102,7 +109,7 @@ final class RestoreRun {
         sessions.run(client, groups);
         for (TopicPart topic : choice.parts()) {
             if (topics.config(topic).subjects().isEmpty()) {
-                restoreScheduled(topic, groups);
+                restoreScheduled(topic, scheduled(topic, any -> true), groups);
             }
             groups.restoreQueueGroups(topic, ends);
         }
@@ -115,10 +122,14 @@ final class RestoreRun {
         List<TopicPart> homes = choice.parts().stream()
                 .filter(topic -> !topics.config(topic).subjects().isEmpty())
                 .toList();
-        homes.forEach(topic -> restoreSubjects(topic, groups));
+        cut.restoreFormerSubjects(groups);
+        for (TopicPart topic : homes) {
+            restoreUnlisted(topic, groups);
+            restoreSubjects(topic, groups);
+        }
         cut.restoreRest(groups);
         for (TopicPart topic : homes) {
-            restoreScheduled(topic, groups);
+            restoreScheduled(topic, scheduled(topic, unlistedIn(topic).negate()), groups);
         }
         for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
             groups.restoreSettings(choice.newName(topic.name()), topics.config(topic));
@@ -137,10 +148,39 @@ final class RestoreRun {
                 () -> client.topics().update(topic.name(), config -> config.subjects(subjects)));
     }
 
+    /** Restores the records that were scheduled before a change of the topic's subjects. It refuses them once it has its subjects. */
+    private void restoreUnlisted(TopicPart topic, GroupRestore groups) throws IOException {
+        List<ScheduledRecord> records = scheduled(topic, unlistedIn(topic));
+        restoreScheduled(topic, records, groups);
+        if (records.stream().anyMatch(one -> one.deliverAt().isBefore(Instant.now()))) {
+            Output.error(
+                    "topic " + topic.name()
+                            + " has overdue records of subjects that it no longer lists: read them from the topic, because bound queues may not get them");
+        }
+    }
+
+    private List<ScheduledRecord> scheduled(TopicPart topic, Predicate<ScheduledRecord> which) throws IOException {
+        return folder.readScheduled(choice.records(), topic.name()).stream()
+                .filter(which)
+                .toList();
+    }
+
+    private Predicate<ScheduledRecord> unlistedIn(TopicPart topic) {
+        List<SubjectFilter> listed = topics.config(topic).subjects().stream()
+                .map(SubjectFilter::parse)
+                .toList();
+        return one -> {
+            Subject subject = RecordSubjects.subject(one.record().headers());
+            return subject != null
+                    && !subject.toString().equals(topic.name())
+                    && listed.stream().noneMatch(filter -> filter.matches(subject));
+        };
+    }
+
     /** A scheduled record may be older than a lowered limit. So the topic gets the largest message size if a record needs it. */
-    private void restoreScheduled(TopicPart topic, GroupRestore groups) throws IOException {
+    private void restoreScheduled(TopicPart topic, List<ScheduledRecord> records, GroupRestore groups) {
         String name = choice.newName(topic.name());
-        WaitingRecords waiting = new WaitingRecords(client, name, folder.readScheduled(choice.records(), topic.name()));
+        WaitingRecords waiting = new WaitingRecords(client, name, records);
         List<Long> ends = ends(choice.sourcesOf(topic).get(0).topic()); // a later backup has those that became due
         groups.attempt("the scheduled records of topic " + name, List.of(), () -> {
             try {

@@ -70,7 +70,7 @@ final class SurvivorCut implements CutSource {
             partitions.add(new BackupCut.Partition(
                     whole.start(), end, 0, whole.keys(), List.of(), List.of(), whole.schedule()));
         }
-        return new BackupCut.Log(log.topic(), partitions, false);
+        return new BackupCut.Log(log.topic(), partitions, false, Map.of());
     }
 
     @Override

@@ -79,6 +79,7 @@ final class ForeignSource implements MirrorSource {
                         ? Duration.ofMillis(
                                 Durations.toMillis(config.getCompaction().getKeepTombstones()))
                         : null,
+                Map.of(),
                 log.partitions().stream()
                         .map(one -> new MirroredTopic.Partition(
                                 one.problem(),

@@ -191,6 +191,11 @@ final class PlannedPromotion implements AutoCloseable {
     }
 
     private void finish(Lineage both) {
+        if (both.from().partitions().stream().anyMatch(one -> !one.unrelayed().isEmpty())) {
+            client.backups()
+                    .cuts()
+                    .restoreFormerSubjects(both.to().name(), both.from().formerSubjects());
+        }
         for (int p = 0; p < both.to().partitions().size(); p++) {
             List<Long> unrelayed = both.from().partitions().get(p).unrelayed();
             if (!unrelayed.isEmpty()) {

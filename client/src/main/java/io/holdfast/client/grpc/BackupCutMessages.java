@@ -36,7 +36,8 @@ public final class BackupCutMessages {
                 cut.getPartitionsList().stream()
                         .map(BackupCutMessages::partition)
                         .toList(),
-                cut.getDeleted());
+                cut.getDeleted(),
+                cut.getFormerSubjectsMap());
     }
 
     private static BackupCut.Partition partition(PartitionCut cut) {

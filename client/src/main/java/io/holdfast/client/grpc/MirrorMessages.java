@@ -60,6 +60,7 @@ public final class MirrorMessages {
                 response.getIdentity(),
                 response.getDefinition().toByteArray(),
                 response.hasKeepTombstones() ? CommonMessages.fromProto(response.getKeepTombstones()) : null,
+                response.getFormerSubjectsMap(),
                 response.getPartitionsList().stream()
                         .map(MirrorMessages::partition)
                         .toList(),

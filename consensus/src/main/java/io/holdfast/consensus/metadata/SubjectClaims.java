@@ -15,7 +15,7 @@ public final class SubjectClaims {
     public static final int FILTERS_MAX = 10_000;
 
     /** Of one topic. It forgets the oldest ones. */
-    static final int ENDED_MAX = 200;
+    public static final int ENDED_MAX = 200;
 
     private SubjectClaims() {}
 

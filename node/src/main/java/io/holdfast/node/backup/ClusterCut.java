@@ -22,6 +22,7 @@ import io.holdfast.node.queue.QueueGroupOperations;
 import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.service.FormerSubjects;
 import io.holdfast.node.transaction.CommitPauses;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.DeclaredQueue;
@@ -176,7 +177,9 @@ final class ClusterCut {
     }
 
     private TopicCut.Builder topicCut(MetadataImage image, TopicRow topic) {
-        TopicCut.Builder cut = TopicCut.newBuilder().setTopic(TopicOperations.toApi(topic));
+        TopicCut.Builder cut = TopicCut.newBuilder()
+                .setTopic(TopicOperations.toApi(topic))
+                .putAllFormerSubjects(FormerSubjects.of(topic));
         if (Topics.isDraining(topic.getName())) {
             cut.setDeleted(true)
                     .getTopicBuilder()

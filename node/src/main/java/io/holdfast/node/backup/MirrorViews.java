@@ -23,6 +23,7 @@ import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.service.FormerSubjects;
 import io.holdfast.v1.ConsumerGroupCut;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.DescribeMirrorRequest;
@@ -92,7 +93,8 @@ final class MirrorViews {
                 .setHeader(node.headers().header())
                 .setTopic(TopicOperations.described(image, topic))
                 .setIdentity(node.state().publicClusterId() + "/" + topic.getTopicId())
-                .setDefinition(definition(topic));
+                .setDefinition(definition(topic))
+                .putAllFormerSubjects(FormerSubjects.of(topic));
         if (topic.getConfig().hasCompaction()) {
             response.setKeepTombstones(
                     Durations.fromMillis(CompactionDue.keepMs(topic.getConfig().getCompaction())));

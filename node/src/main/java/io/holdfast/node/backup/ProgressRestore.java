@@ -3,21 +3,28 @@ package io.holdfast.node.backup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.state.QueueCuts;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DeathCause;
+import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueRestore;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.SystemShards;
+import io.holdfast.node.subject.service.FormerSubjects;
 import io.holdfast.v1.BackupCutServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.RestoreProgressRequest;
 import io.holdfast.v1.RestoreProgressResponse;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -64,10 +71,30 @@ final class ProgressRestore {
                             .coordinator()
                             .changeInterest(request.getConsumerGroup(), Set.of(partition.topicId()), Set.of()));
         }
+        if (request.getFormerSubjectsCount() > 0) {
+            TopicRow topic = node.state().topic(request.getPartition().getTopic());
+            return FormerSubjects.restore(node, context, topic, endedClaims(request.getFormerSubjectsMap()))
+                    .thenApply(ok -> response());
+        }
         if (request.getUnrelayedCount() > 2 * RANGES_MAX || request.getUnrelayedCount() % 2 != 0) {
             throw Refusal.invalid("send at most " + RANGES_MAX + " ranges, with two offsets each");
         }
         return write(context, request, partition, replica -> replica.relay().restore(request.getUnrelayedList()));
+    }
+
+    /** The oldest comes first. None ends in the future, because it would count beside the claim of another topic until then. */
+    private static List<EndedClaim> endedClaims(Map<String, Long> endedMs) {
+        if (endedMs.size() > SubjectClaims.ENDED_MAX) {
+            throw Refusal.invalid("send at most " + SubjectClaims.ENDED_MAX + " former subjects");
+        }
+        long nowMs = System.currentTimeMillis();
+        return endedMs.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(one -> EndedClaim.newBuilder()
+                        .setFilter(SubjectNames.filter(one.getKey()).toString())
+                        .setEndedMs(Math.min(nowMs, one.getValue()))
+                        .build())
+                .toList();
     }
 
     static Refusal notFound(String group) {
@@ -104,10 +131,14 @@ final class ProgressRestore {
                             PartitionReplica replica = appends.leaderReplica(group);
                             return replica.activate()
                                     .thenCompose(ok -> change.apply(replica))
-                                    .thenApply(ok -> RestoreProgressResponse.newBuilder()
-                                            .setHeader(node.headers().header())
-                                            .build());
+                                    .thenApply(ok -> response());
                         },
                         leader -> BackupCutServiceGrpc.newFutureStub(leader).restoreProgress(request));
+    }
+
+    private RestoreProgressResponse response() {
+        return RestoreProgressResponse.newBuilder()
+                .setHeader(node.headers().header())
+                .build();
     }
 }

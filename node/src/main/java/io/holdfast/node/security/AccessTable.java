@@ -10,6 +10,7 @@ import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
 import io.grpc.MethodDescriptor;
 import io.holdfast.node.request.Need;
+import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.ProjectNames;
 import io.holdfast.record.SnapshotName;
@@ -374,8 +375,12 @@ final class AccessTable {
     private static List<Need> restoring(RestoreProgressRequest request) {
         String topic = request.getPartition().getTopic();
         String group = request.getQueueGroup().isEmpty() ? request.getConsumerGroup() : request.getQueueGroup();
+        List<Need> claiming = request.getFormerSubjectsMap().keySet().stream()
+                .map(filter ->
+                        Need.subject(ACTION_CREATE, SubjectNames.filter(filter).toString()))
+                .toList();
         return group.isEmpty()
-                ? List.of(Need.topic(ACTION_ALTER, topic), Need.topic(ACTION_PUBLISH, topic))
+                ? both(List.of(Need.topic(ACTION_ALTER, topic), Need.topic(ACTION_PUBLISH, topic)), claiming)
                 : moving(ACTION_ALTER, topic, group);
     }
 

@@ -4,15 +4,13 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.ExportedClaim;
-import io.holdfast.internal.v1.MetadataCommand;
-import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.SessionBackup;
 import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.service.FormerSubjects;
 import io.holdfast.node.subject.service.HomeSubjects;
 import io.holdfast.subject.SubjectFilter;
 import java.util.ArrayList;
@@ -53,30 +51,9 @@ final class ExportedClaims {
         byTopic.forEach((name, claims) -> {
             TopicRow topic = node.state().image().topic(name);
             if (topic != null) {
-                updates.add(add(node, context, topic, claims));
+                updates.add(FormerSubjects.restore(node, context, topic, claims));
             }
         });
         return GrpcFutures.all(updates);
-    }
-
-    private static CompletableFuture<Void> add(
-            NodeContext node, RequestContext context, TopicRow topic, List<EndedClaim> claims) {
-        List<EndedClaim> missing = claims.stream()
-                .filter(claim -> !topic.getEndedClaimsList().contains(claim))
-                .toList();
-        if (missing.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        UpdateTopicCommand.Builder update = UpdateTopicCommand.newBuilder()
-                .setName(topic.getName())
-                .setConfig(topic.getConfig())
-                .setExpectedVersion(topic.getVersion())
-                .setRecordsClaims(true)
-                .addAllRestoredClaims(missing);
-        return node.metadata()
-                .submit(MetadataCommand.newBuilder().setUpdateTopic(update).build(), context.left())
-                .thenCompose(reply -> reply.getResult() == MetadataResult.METADATA_RESULT_VERSION_MISMATCH
-                        ? add(node, context, reply.getTopic(), claims)
-                        : CompletableFuture.completedFuture(null));
     }
 }
