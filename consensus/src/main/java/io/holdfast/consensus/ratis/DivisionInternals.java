@@ -1,5 +1,7 @@
 package io.holdfast.consensus.ratis;
 
+import static io.holdfast.consensus.ratis.Reflection.get;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -89,10 +91,6 @@ public final class DivisionInternals {
 
     private static Object updater(RaftServer.Division division) {
         return ((Supplier<?>) get(get(division, "state"), "stateMachineUpdater")).get();
-    }
-
-    private static Object get(Object owner, String name) {
-        return Reflection.get(Reflection.field(owner.getClass(), name), owner);
     }
 
     private static void set(Object owner, String name, Object value) {

@@ -61,6 +61,7 @@ public final class RatisMachine extends BaseStateMachine {
     private volatile boolean closed;
     private volatile @Nullable FlushedMark flushed;
     private volatile @Nullable RaftStorage files;
+    private volatile @Nullable PastTerms pastTerms;
 
     /** Null while Ratis caches the applied entries. */
     private volatile @Nullable RaftLogBase uncachedLog;
@@ -99,7 +100,9 @@ public final class RatisMachine extends BaseStateMachine {
     public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
         super.initialize(raftServer, raftGroupId, storage);
         files = storage;
-        DivisionInternals.shareThreadGroup(raftServer.getDivision(raftGroupId));
+        RaftServer.Division division = raftServer.getDivision(raftGroupId);
+        DivisionInternals.shareThreadGroup(division);
+        pastTerms = new PastTerms(division);
         open(raftServer, storage);
     }
 
@@ -347,6 +350,11 @@ public final class RatisMachine extends BaseStateMachine {
     /** Called after Ratis has stored a change of members. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        PastTerms past = pastTerms;
+        if (past != null) {
+            // A configuration that comes with a checkpoint need not be committed, nor those before it.
+            past.trim(machine.lastApplied().index());
+        }
         RaftStorage storage = files;
         try {
             if (storage != null) {

@@ -43,6 +43,10 @@ public final class Reflection {
         }
     }
 
+    static Object get(Object owner, String name) {
+        return get(field(owner.getClass(), name), owner);
+    }
+
     static void set(Field field, Object target, Object value) {
         try {
             field.set(target, value);
