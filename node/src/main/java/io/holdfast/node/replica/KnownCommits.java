@@ -31,6 +31,8 @@ public final class KnownCommits implements Closeable {
     private static final long ROUND_MS = 100;
     /** In an ordinary start, the groups have leaders before this round. */
     private static final int FIRST_RECALL = 30;
+    /** For each this many open replicas, a round passes without a write. So the cost does not grow with their number. */
+    private static final int REPLICAS_PER_ROUND = 200;
 
     private final CommitFile file;
     private final ClusterState state;
@@ -51,16 +53,18 @@ public final class KnownCommits implements Closeable {
         this.metadata = metadata;
         this.earlier = file.read();
         state.replaying().addAll(earlier.keySet());
-        thread.scheduleWithFixedDelay(this::round, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(() -> round(false), ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void round() {
+    private void round(boolean isLast) {
         try {
             if (++rounds >= FIRST_RECALL) {
                 earlier.entrySet().removeIf(one -> recall(one.getKey(), one.getValue()));
                 state.replaying().retainAll(earlier.keySet());
             }
-            store();
+            if (isLast || rounds % (1 + state.openReplicas().size() / REPLICAS_PER_ROUND) == 0) {
+                store();
+            }
         } catch (IOException | RuntimeException e) {
             if (warnings.tryAcquire()) {
                 LOG.warn("cannot update {}, and will try again: {}", file.path(), e.toString());
@@ -102,7 +106,7 @@ public final class KnownCommits implements Closeable {
 
     @Override
     public void close() {
-        thread.execute(this::round);
+        thread.execute(() -> round(true));
         MoreExecutors.shutdownAndAwaitTermination(thread, 10, TimeUnit.SECONDS);
     }
 }
