@@ -21,4 +21,14 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <!-- For DeleteOnExitListTest. -->
+        <configuration><argLine>${test.jvmArgs} --add-opens=java.base/java.io=ALL-UNNAMED</argLine></configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -57,6 +57,8 @@ final class JvmOptions {
                 // Lets Netty allocate direct memory without filling each buffer with zeros.
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "-Dio.netty.tryReflectionSetAccessible=true",
+                // Lets the node forget the lock files of Ratis: see DeleteOnExitList.
+                "--add-opens=java.base/java.io=ALL-UNNAMED",
                 // The configuration of Holdfast, even if a test has another one on its class path.
                 "-Dlogback.configurationFile=holdfast-logback.xml"));
         options.addAll(COMPILER);

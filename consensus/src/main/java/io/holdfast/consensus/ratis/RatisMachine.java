@@ -100,6 +100,7 @@ public final class RatisMachine extends BaseStateMachine {
     public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
         super.initialize(raftServer, raftGroupId, storage);
         files = storage;
+        DeleteOnExitList.removeLockOf(storage.getStorageDir().getRoot());
         RaftServer.Division division = raftServer.getDivision(raftGroupId);
         DivisionInternals.shareThreadGroup(division);
         pastTerms = new PastTerms(division);
