@@ -10,11 +10,11 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
+import io.holdfast.record.WallClock;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -152,7 +152,7 @@ final class RestoreRun {
     private void restoreUnlisted(TopicPart topic, GroupRestore groups) throws IOException {
         List<ScheduledRecord> records = scheduled(topic, unlistedIn(topic));
         restoreScheduled(topic, records, groups);
-        if (records.stream().anyMatch(one -> one.deliverAt().isBefore(Instant.now()))) {
+        if (records.stream().anyMatch(one -> one.deliverAt().isBefore(WallClock.now()))) {
             Output.error(
                     "topic " + topic.name()
                             + " has overdue records of subjects that it no longer lists: read them from the topic, because bound queues may not get them");

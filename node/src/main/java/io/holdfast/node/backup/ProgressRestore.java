@@ -13,12 +13,13 @@ import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueRestore;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.admin.FormerSubjects;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.SystemShards;
-import io.holdfast.node.subject.service.FormerSubjects;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.BackupCutServiceGrpc;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.RestoreProgressRequest;
@@ -87,7 +88,7 @@ final class ProgressRestore {
         if (endedMs.size() > SubjectClaims.ENDED_MAX) {
             throw Refusal.invalid("send at most " + SubjectClaims.ENDED_MAX + " former subjects");
         }
-        long nowMs = System.currentTimeMillis();
+        long nowMs = WallClock.millis();
         return endedMs.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
                 .map(one -> EndedClaim.newBuilder()

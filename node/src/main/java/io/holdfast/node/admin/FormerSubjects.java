@@ -1,4 +1,4 @@
-package io.holdfast.node.subject.service;
+package io.holdfast.node.admin;
 
 import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.MetadataCommand;
