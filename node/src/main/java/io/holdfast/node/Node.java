@@ -56,6 +56,7 @@ public final class Node implements Closeable {
      */
     public static Node start(NodeConfig config, String version, Consumer<String> onFatal)
             throws IOException, InterruptedException {
+        NodeGroups.checkRatis();
         Node node = new Node(config, onFatal);
         boolean started = false;
         try {

@@ -13,11 +13,13 @@ import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
 import io.holdfast.consensus.raft.ClosedLog;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.ratis.RatisMember;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionEngine;
+import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ImageTopics;
 import io.holdfast.node.metadata.ClusterFormation;
@@ -173,6 +175,15 @@ final class NodeGroups {
         steps.started("known commits", new KnownCommits(base.data.resolve("commits"), state, metadata));
         follower.start();
         steps.started("metadata follower", follower);
+    }
+
+    /** Call it before the node touches its files. The metadata group needs Ratis with either engine. */
+    static void checkRatis() {
+        try {
+            RatisMember.resolveAll();
+        } catch (IllegalStateException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()));
+        }
     }
 
     /** The Raft log of the metadata group in the data directory of a stopped node. */

@@ -9,6 +9,7 @@ import java.util.List;
 /** JVM options of a local node. The launcher script uses the same ones for {@code dev}, and with more memory for {@code server}. */
 final class JvmOptions {
     private static final int NATIVE_ACCESS_SINCE = 24;
+    private static final int FINAL_FIELD_MUTATION_SINCE = 26;
 
     /**
      * Code is slow while it is profiled for the optimizing compiler, and with the defaults that compiler takes half of a small machine for
@@ -71,6 +72,9 @@ final class JvmOptions {
         if (Runtime.version().feature() >= NATIVE_ACCESS_SINCE) {
             options.add("--enable-native-access=ALL-UNNAMED");
             options.add("--sun-misc-unsafe-memory-access=allow");
+        }
+        if (Runtime.version().feature() >= FINAL_FIELD_MUTATION_SINCE) {
+            options.add("--enable-final-field-mutation=ALL-UNNAMED"); // for RatisMember
         }
         options.addAll(more);
         return options;

@@ -27,10 +27,13 @@ final class DeleteOnExitList {
     /** Call it when Ratis has locked the folder of a replica. */
     static void removeLockOf(File folder) {
         if (PATHS != null) {
-            Class<?> hook = PATHS.getDeclaringClass();
-            synchronized (hook) {
-                if (Reflection.get(PATHS, hook) instanceof Set<?> paths) { // null during the exit
-                    paths.remove(new File(folder, "in_use.lock").getPath());
+            synchronized (PATHS.getDeclaringClass()) {
+                try {
+                    if (PATHS.get(null) instanceof Set<?> paths) { // null during the exit
+                        paths.remove(new File(folder, "in_use.lock").getPath());
+                    }
+                } catch (IllegalAccessException e) {
+                    throw new IllegalStateException(e);
                 }
             }
         }

@@ -1,7 +1,5 @@
 package io.holdfast.consensus.ratis;
 
-import static io.holdfast.consensus.ratis.Reflection.get;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -42,7 +40,7 @@ public final class DivisionInternals {
                         }
                     }
                 };
-        set(division, "serverExecutor", direct);
+        RatisMember.DIVISION_EXECUTOR.set(division, direct);
     }
 
     /** The class of the tasks of {@link CompletableFuture#whenCompleteAsync}. */
@@ -59,7 +57,7 @@ public final class DivisionInternals {
      */
     @SuppressWarnings("unchecked")
     public static void skipMajorityCheck(RaftServer.Division leader) {
-        ((AtomicReference<Timestamp>) get(get(leader, "role"), "transitionTime"))
+        ((AtomicReference<Timestamp>) RatisMember.ROLE_START.get(RatisMember.DIVISION_ROLE.get(leader)))
                 .set(Timestamp.currentTime().addTimeMs(CENTURY_MS));
     }
 
@@ -70,7 +68,7 @@ public final class DivisionInternals {
     @SuppressWarnings("removal") // from Java 19 on, destroy() has no effect and is not needed
     static void shareThreadGroup(RaftServer.Division division) {
         ThreadGroup own = division.getThreadGroup();
-        set(division, "threadGroup", own.getParent());
+        RatisMember.DIVISION_THREAD_GROUP.set(division, own.getParent());
         if (Runtime.version().feature() < 19) {
             own.destroy();
         }
@@ -79,21 +77,17 @@ public final class DivisionInternals {
     /** Lets the thread that applies entries sleep until it has work. */
     public static void stopPolling(RaftServer.Division division) {
         Object updater = updater(division);
-        AwaitForSignal old = (AwaitForSignal) get(updater, "awaitForSignal");
-        set(updater, "awaitForSignal", new ApplySignal());
+        AwaitForSignal old = (AwaitForSignal) RatisMember.UPDATER_SIGNAL.get(updater);
+        RatisMember.UPDATER_SIGNAL.set(updater, new ApplySignal());
         old.signal();
     }
 
     /** For a commit index that was raised in the log, without Ratis' server. */
     public static void wakeApplier(RaftServer.Division division) {
-        ((AwaitForSignal) get(updater(division), "awaitForSignal")).signal();
+        ((AwaitForSignal) RatisMember.UPDATER_SIGNAL.get(updater(division))).signal();
     }
 
     private static Object updater(RaftServer.Division division) {
-        return ((Supplier<?>) get(get(division, "state"), "stateMachineUpdater")).get();
-    }
-
-    private static void set(Object owner, String name, Object value) {
-        Reflection.set(Reflection.field(owner.getClass(), name), owner, value);
+        return ((Supplier<?>) RatisMember.STATE_UPDATER.get(RatisMember.DIVISION_STATE.get(division))).get();
     }
 }

@@ -1,12 +1,8 @@
 package io.holdfast.consensus.ratis;
 
-import static io.holdfast.consensus.ratis.Reflection.field;
-import static io.holdfast.consensus.ratis.Reflection.get;
-
 import java.util.Map;
 import java.util.NavigableMap;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 
 /** Frees the memory that Ratis 3.3 keeps for each past term of an open group. Any thread. */
 final class PastTerms {
@@ -18,15 +14,15 @@ final class PastTerms {
      * unused, which one idle group prevents. Ratis compares ids by value, so it needs none of them.
      */
     private static final Map<?, ?> ENTRY_IDS =
-            (Map<?, ?>) get(get(field(TermIndex.Impl.class, "CACHE"), TermIndex.Impl.class), "map");
+            (Map<?, ?>) RatisMember.CACHE_CONTENT.get(RatisMember.ENTRY_ID_CACHE.get(null));
 
     private final Object manager;
     private final NavigableMap<Long, ?> configurations;
 
     @SuppressWarnings("unchecked")
     PastTerms(RaftServer.Division division) {
-        manager = get(get(division, "state"), "configurationManager");
-        configurations = (NavigableMap<Long, ?>) get(manager, "configurations");
+        manager = RatisMember.STATE_CONFIGURATIONS.get(RatisMember.DIVISION_STATE.get(division));
+        configurations = (NavigableMap<Long, ?>) RatisMember.CONFIGURATIONS_BY_INDEX.get(manager);
     }
 
     /** Call it for each new configuration. Each term begins with one. */

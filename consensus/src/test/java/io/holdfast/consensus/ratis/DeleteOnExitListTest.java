@@ -2,6 +2,7 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -12,8 +13,9 @@ class DeleteOnExitListTest {
     void shouldKeepNoPathOfAReplica(@TempDir Path folder) throws Exception {
         new RaftTrio(folder, Duration.ofSeconds(2)).close();
 
-        Class<?> hook = Class.forName("java.io.DeleteOnExitHook");
-        assertThat(Reflection.get(Reflection.field(hook, "files"), hook).toString())
+        Field paths = Class.forName("java.io.DeleteOnExitHook").getDeclaredField("files");
+        paths.setAccessible(true);
+        assertThat(paths.get(null).toString())
                 .doesNotContain(folder.getFileName().toString());
     }
 }

@@ -1,8 +1,7 @@
 package io.holdfast.consensus.ratis.host;
 
-import io.holdfast.consensus.ratis.Reflection;
+import io.holdfast.consensus.ratis.RatisMember;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
@@ -13,15 +12,13 @@ import org.apache.ratis.util.AwaitToRun;
  * the end of this thread. If the thread waits for the same lock at that moment, the log never closes. So the thread must end before.
  */
 final class LogEviction {
-    private static final Field THREAD = Reflection.field(SegmentedRaftLog.class, "cacheEviction");
-
     private LogEviction() {}
 
     /** Ends the thread of a group. Has no effect if the group is not open. */
     static void end(RaftServer server, RaftGroupId group) {
         try {
             if (server.getDivision(group).getRaftLog() instanceof SegmentedRaftLog log) {
-                ((AwaitToRun) Reflection.get(THREAD, log)).close();
+                ((AwaitToRun) RatisMember.LOG_EVICTION.get(log)).close();
             }
         } catch (IOException e) {
             // the group is not open

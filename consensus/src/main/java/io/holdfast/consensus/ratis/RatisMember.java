@@ -1,0 +1,102 @@
+package io.holdfast.consensus.ratis;
+
+import com.google.common.base.Suppliers;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All private fields and methods of Ratis that Holdfast uses. No other class reflects on Ratis. "Upgrade Ratis" in {@code docs/HACKING.md} says
+ * how to check them against another version. Any thread.
+ */
+public enum RatisMember {
+    LOG_SEGMENTS("server.raftlog.segmented.SegmentedRaftLog", field("cache")),
+    LOG_EVICTION("server.raftlog.segmented.SegmentedRaftLog", field("cacheEviction")),
+    LOG_FILE_BYTES_MAX("server.raftlog.segmented.SegmentedRaftLog", field("segmentMaxSize")),
+    LOG_ENTRIES_KEPT("server.raftlog.RaftLogBase", field("purgePreservation")),
+    SEGMENT_OF_INDEX("server.raftlog.segmented.SegmentedRaftLogCache", method("getSegment", long.class)),
+    SEGMENT_ENTRIES("server.raftlog.segmented.LogSegment", field("entryCache")),
+    SEGMENT_FIRST_INDEX("server.raftlog.segmented.LogSegment", method("getStartIndex")),
+    SEGMENT_LAST_INDEX("server.raftlog.segmented.LogSegment", method("getEndIndex")),
+    SEGMENT_FILE("server.raftlog.segmented.LogSegment", method("getFile")),
+    SEGMENT_FILE_BYTES("server.raftlog.segmented.LogSegment", method("getTotalFileSize")),
+    SEGMENT_RECORD("server.raftlog.segmented.LogSegment", method("getLogRecord", long.class)),
+    RECORD_POSITION("server.raftlog.segmented.LogSegment$LogRecord", method("getOffset")),
+    DIVISION_EXECUTOR("server.impl.RaftServerImpl", field("serverExecutor")),
+    DIVISION_THREAD_GROUP("server.impl.RaftServerImpl", field("threadGroup")),
+    DIVISION_ROLE("server.impl.RaftServerImpl", field("role")),
+    DIVISION_STATE("server.impl.RaftServerImpl", field("state")),
+    ROLE_START("server.impl.RoleInfo", field("transitionTime")),
+    STATE_UPDATER("server.impl.ServerState", field("stateMachineUpdater")),
+    STATE_CONFIGURATIONS("server.impl.ServerState", field("configurationManager")),
+    UPDATER_SIGNAL("server.impl.StateMachineUpdater", field("awaitForSignal")),
+    CONFIGURATIONS_BY_INDEX("server.impl.ConfigurationManager", field("configurations")),
+    ENTRY_ID_CACHE("server.protocol.TermIndex$Impl", field("CACHE")),
+    CACHE_CONTENT("util.BiWeakValueCache", field("map"));
+
+    /** Lazy, so that the version is checked first. */
+    private final Supplier<AccessibleObject> member;
+
+    private interface Lookup {
+        AccessibleObject in(Class<?> owner) throws ReflectiveOperationException;
+    }
+
+    RatisMember(String owner, Lookup lookup) {
+        member = Suppliers.memoize(() -> resolve("org.apache.ratis." + owner, lookup));
+    }
+
+    private static Lookup field(String name) {
+        return owner -> owner.getDeclaredField(name);
+    }
+
+    private static Lookup method(String name, Class<?>... parameters) {
+        return owner -> owner.getDeclaredMethod(name, parameters);
+    }
+
+    /** @throws IllegalStateException with a message for the operator, if the class path has another Ratis than the supported one */
+    public static void resolveAll() {
+        RatisVersion.check(RatisMember.class.getClassLoader());
+        for (RatisMember one : values()) {
+            one.member.get();
+        }
+    }
+
+    private static AccessibleObject resolve(String owner, Lookup lookup) {
+        try {
+            AccessibleObject found = lookup.in(Class.forName(owner, false, RatisMember.class.getClassLoader()));
+            found.setAccessible(true);
+            return found;
+        } catch (ReflectiveOperationException e) {
+            throw RatisVersion.refusal("the class " + owner + " differs (" + e + ")");
+        }
+    }
+
+    /** @param owner null for a static field */
+    public Object get(@Nullable Object owner) {
+        try {
+            return ((Field) member.get()).get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    void set(Object owner, Object value) {
+        try {
+            ((Field) member.get()).set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(
+                    "start Java with --enable-final-field-mutation=ALL-UNNAMED: Holdfast changes final fields of Ratis",
+                    e);
+        }
+    }
+
+    Object call(Object owner, Object... arguments) {
+        try {
+            return ((Method) member.get()).invoke(owner, arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
