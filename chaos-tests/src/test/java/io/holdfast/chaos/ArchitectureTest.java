@@ -5,10 +5,12 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.io.Resources;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -22,6 +24,7 @@ import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.router.TopicSender;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +55,7 @@ class ArchitectureTest {
 
     /**
      * What a codec sees of Holdfast besides its own classes: packages, and single classes that check each request or have no access to the
-     * node. This list and the next may only shrink.
+     * node. This list may only shrink.
      */
     private static final Set<String> SEEN_BY_CODECS = Set.of(
             "io.holdfast.v1",
@@ -96,50 +99,6 @@ class ArchitectureTest {
             "io.holdfast.node.request.SubjectNames",
             "io.holdfast.node.request.UpdateMask");
 
-    /** The packages that a model sees besides the models of its protocol. */
-    private static final Set<String> SEEN_BY_MODELS = Set.of(
-            "io.holdfast.consensus",
-            "io.holdfast.consensus.component",
-            "io.holdfast.consensus.memory",
-            "io.holdfast.consensus.metadata",
-            "io.holdfast.consensus.partition",
-            "io.holdfast.consensus.producer",
-            "io.holdfast.consensus.queue",
-            "io.holdfast.consensus.raft",
-            "io.holdfast.consensus.relay",
-            "io.holdfast.consensus.retained",
-            "io.holdfast.consensus.session",
-            "io.holdfast.consensus.timestamp",
-            "io.holdfast.consensus.topology",
-            "io.holdfast.consensus.transaction",
-            "io.holdfast.internal.v1",
-            "io.holdfast.node.admin",
-            "io.holdfast.node.config",
-            "io.holdfast.node.consumer",
-            "io.holdfast.node.gateway",
-            "io.holdfast.node.log",
-            "io.holdfast.node.log.follow",
-            "io.holdfast.node.log.producer.TransactionSender",
-            "io.holdfast.node.message",
-            "io.holdfast.node.metadata",
-            "io.holdfast.node.peer",
-            "io.holdfast.node.placement",
-            "io.holdfast.node.queue",
-            "io.holdfast.node.queue.feed",
-            "io.holdfast.node.request",
-            "io.holdfast.node.response",
-            "io.holdfast.node.retention",
-            "io.holdfast.node.security",
-            "io.holdfast.node.server",
-            "io.holdfast.node.subject.live",
-            "io.holdfast.node.subject.router",
-            "io.holdfast.node.subject.service",
-            "io.holdfast.node.task",
-            "io.holdfast.record",
-            "io.holdfast.storage.log",
-            "io.holdfast.subject",
-            "io.holdfast.v1");
-
     private static JavaClasses classes;
 
     @BeforeAll
@@ -162,6 +121,21 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
+                .check(classes);
+    }
+
+    /** A node checks only the members of that list when it starts. */
+    @Test
+    void shouldReachPrivatePartsOfRatisOnlyThroughOneList() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.holdfast.consensus..")
+                .and()
+                .haveNameNotMatching(".*\\.(RatisMember|DeleteOnExitList)(\\$.*)?")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "a private member is opened",
+                        access -> access.getName().matches("setAccessible|trySetAccessible|privateLookupIn")))
                 .check(classes);
     }
 
@@ -204,8 +178,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldFenceModels() {
-        checkFence(MODELS, SEEN_BY_MODELS);
+    void shouldFenceModels() throws IOException {
+        Set<String> seen = new TreeSet<>(Resources.readLines(Resources.getResource("seen-by-models.txt"), UTF_8));
+        seen.removeIf(line -> line.startsWith("#"));
+        checkFence(MODELS, seen);
     }
 
     private static void checkFence(DescribedPredicate<JavaClass> inside, Set<String> allowed) {
@@ -418,6 +394,7 @@ class ArchitectureTest {
                 "server",
                 "message",
                 "request",
+                "connection",
                 "response",
                 "health",
                 "placement",

@@ -5,10 +5,10 @@ import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.partition.PartitionHost;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.GroupHealth;
-import io.holdfast.node.request.ConnectionRegistry;
 
 /** Registers the metrics that are measured when they are read. */
 final class NodeGauges {

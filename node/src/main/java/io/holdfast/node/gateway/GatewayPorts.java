@@ -2,7 +2,7 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
-import io.holdfast.node.request.ConnectionRegistry;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.ResponseBudget;

@@ -5,7 +5,7 @@ import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.ThreadPools;
-import io.holdfast.node.request.ClientConnection;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.subject.live.EventLoops;
 import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.node.subject.live.SubscriberBacklog;

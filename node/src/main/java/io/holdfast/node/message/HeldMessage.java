@@ -1,6 +1,6 @@
 package io.holdfast.node.message;
 
-import io.holdfast.node.request.HeldRecords;
+import io.holdfast.node.connection.HeldRecords;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,10 +1,10 @@
 package io.holdfast.node.monitor;
 
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.ClusterClients;
-import io.holdfast.node.request.ConnectionRegistry;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;

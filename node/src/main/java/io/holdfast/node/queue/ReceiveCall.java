@@ -3,7 +3,7 @@ package io.holdfast.node.queue;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.node.request.ClientConsumer;
+import io.holdfast.node.connection.ClientConsumer;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;

@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.MessageLite;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ClientIdentity;

@@ -1,6 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.ErrorReason;

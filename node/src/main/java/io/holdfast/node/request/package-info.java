@@ -1,4 +1,4 @@
-/** What all services share: the connections of callers, deadlines, forwarding to the leader, retries, errors and answers. */
+/** What all services share: deadlines, forwarding to the leader, retries, errors and answers. */
 @NullMarked
 package io.holdfast.node.request;
 

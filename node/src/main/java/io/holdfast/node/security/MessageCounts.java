@@ -1,7 +1,7 @@
 package io.holdfast.node.security;
 
 import com.google.protobuf.ByteString;
-import io.holdfast.node.request.ClientConnection;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.Operation;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.FindRecordsResponse;

@@ -2,8 +2,8 @@ package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.AccessControl;
-import io.holdfast.node.request.ClientConnection;
 import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;

@@ -1,9 +1,9 @@
 package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.ClientConnection;
+import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.connection.SubscriptionList;
 import io.holdfast.node.request.OpenCall;
-import io.holdfast.node.request.SubscriptionList;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.LiveSubscription;

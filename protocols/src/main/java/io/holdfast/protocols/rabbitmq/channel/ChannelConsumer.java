@@ -1,12 +1,12 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
-import io.holdfast.node.request.ClientConnection;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.v1.Binding;

@@ -1,8 +1,8 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
+import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.connection.ClientConsumer;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.request.ClientConnection;
-import io.holdfast.node.request.ClientConsumer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.engine.member.Entry;
+import io.holdfast.node.connection.HeldRecords;
+import io.holdfast.node.connection.SampledCount;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.queue.feed.Feed;
 import io.holdfast.node.queue.feed.LeasedMessage;
-import io.holdfast.node.request.HeldRecords;
-import io.holdfast.node.request.SampledCount;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.record.WallClock;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscription;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.request.ClientConnection;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.OpenCall;
 import io.holdfast.protocols.mqtt.session.client.ClientSubscription;

@@ -2,13 +2,13 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.connection.HeldRecords;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.feed.LeasedMessage;
-import io.holdfast.node.request.HeldRecords;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.service.HomeSubjects;
 import io.holdfast.protocols.mqtt.session.client.Qos;

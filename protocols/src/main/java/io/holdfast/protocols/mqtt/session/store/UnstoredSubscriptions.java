@@ -1,7 +1,7 @@
 package io.holdfast.protocols.mqtt.session.store;
 
 import io.holdfast.node.config.Setting;
-import io.holdfast.node.request.ClientConnection;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.ClusterClients;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ConnectionStatus;

@@ -1,4 +1,4 @@
-package io.holdfast.node.request;
+package io.holdfast.node.connection;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
@@ -21,12 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The open connections of a node's clients, in the order of their ids. Only in memory. Any thread.
- *
- * <p>A message costs the registry one addition. It keeps no copy of held messages or subscriptions, but asks their owners when an operator
- * looks. Rates and progress come from a regular sample of the counts, so that no message reads a clock for them.
- */
+/** The open connections of a node's clients, in the order of their ids. Any thread. */
 public final class ConnectionRegistry {
     public static final long SAMPLE_MS = 5_000;
 

@@ -1,4 +1,4 @@
-package io.holdfast.node.request;
+package io.holdfast.node.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.holdfast.node.request;
+package io.holdfast.node.connection;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;

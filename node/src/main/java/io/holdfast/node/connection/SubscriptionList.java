@@ -1,4 +1,4 @@
-package io.holdfast.node.request;
+package io.holdfast.node.connection;
 
 import io.holdfast.v1.SessionSubscription;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.holdfast.node.request;
+package io.holdfast.node.connection;
 
 import java.util.List;
 import java.util.function.Predicate;

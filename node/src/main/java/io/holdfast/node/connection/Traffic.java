@@ -1,4 +1,4 @@
-package io.holdfast.node.request;
+package io.holdfast.node.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
