@@ -5,6 +5,8 @@
 # a record. Needs curl, and about 3 minutes.
 #
 #   bench/busy-partitions.sh [PARTITIONS]      default: 1000
+#
+# WARM_SECONDS is the length of the load before the first measurement. Default: 40.
 . "$(dirname "$0")/lib.sh"
 partitions=${1:-1000}
 addresses=127.0.0.1:21400,127.0.0.1:21410,127.0.0.1:21420
@@ -68,7 +70,7 @@ up busy
 store_first_record
 empty_ms=$(($(now_ms) - began))
 
-under_load "no fault" 40 show_nodes
+under_load "no fault" "${WARM_SECONDS:-40}" show_nodes
 under_load "one node killed" 8 kill_nodes 1
 start_nodes
 under_load "all nodes killed and started" 10 restart_all

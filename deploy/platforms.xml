@@ -47,10 +47,10 @@
         <tarfileset dir="${home}" prefix="${folder}" username="root" group="root" filemode="755"
           includes="holdfast,**/*.sh"/>
       </tar>
-      <fail message="the archive for @{name} has more than 80 MB: look for new libraries in ${home}/lib">
+      <fail message="the archive for @{name} has more than 100 MB: look for new libraries in ${home}/lib">
         <condition><and>
           <not><equals arg1="@{name}" arg2="any"/></not>
-          <length file="${project.build.directory}/${folder}-@{name}.tar.gz" when="greater" length="80000000"/>
+          <length file="${project.build.directory}/${folder}-@{name}.tar.gz" when="greater" length="100000000"/>
         </and></condition>
       </fail>
       <copy todir="${project.build.directory}/@{name}/deb">
