@@ -389,6 +389,7 @@ class ArchitectureTest {
                 "schedule",
                 "admin",
                 "log",
+                "deletion",
                 "transaction",
                 "security",
                 "server",

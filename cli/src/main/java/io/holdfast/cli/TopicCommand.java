@@ -169,6 +169,7 @@ final class TopicCommand extends CommandGroup {
             }
             table.print();
             new TreeMap<>(sizes).values().forEach(TopicCommand::printStableOffset);
+            new TreeMap<>(sizes).values().forEach(TopicCommand::printHolder);
             impaired.forEach((p, replication) -> Output.line("partition " + p + ": " + HealthText.of(replication)));
         }
         return 0;
@@ -193,6 +194,13 @@ final class TopicCommand extends CommandGroup {
         }
     }
 
+    private static void printHolder(ReplicaDescription replica) {
+        if (!replica.heldBy().isEmpty()) {
+            Output.line("partition " + replica.partition().partition() + ": the records from offset "
+                    + replica.heldFromOffset() + " on are kept for " + replica.heldBy());
+        }
+    }
+
     private static void addSizes(
             HoldfastClient client, String address, String topic, Map<Integer, ReplicaDescription> sizes) {
         try {
@@ -202,6 +210,7 @@ final class TopicCommand extends CommandGroup {
                             replica.partition().partition(),
                             replica,
                             (first, next) -> next.role() == ReplicaRole.LEADER
+                                            || !next.heldBy().isEmpty() // the leader of a hibernated partition
                                             || (first.role() != ReplicaRole.LEADER
                                                     && next.highWatermark() > first.highWatermark())
                                     ? next

@@ -11,6 +11,8 @@ package io.holdfast.client;
  * @param damage why the replica has stopped; empty if it works
  * @param stableOffset where readers stop: the first offset of the oldest open transaction, or the high watermark
  * @param oldestTransaction transactional id of that transaction; empty if there is none, or the caller may not see it
+ * @param heldBy who keeps records from retention or compaction, as text for people; empty if nobody does, or the replica does not lead
+ * @param heldFromOffset the first of these records
  */
 public record ReplicaDescription(
         TopicPartition partition,
@@ -23,7 +25,38 @@ public record ReplicaDescription(
         long bytesOnDisk,
         String damage,
         long stableOffset,
-        String oldestTransaction) {
+        String oldestTransaction,
+        String heldBy,
+        long heldFromOffset) {
+    /** For a replica whose records nobody holds. */
+    public ReplicaDescription(
+            TopicPartition partition,
+            ReplicaRole role,
+            long term,
+            long logStartOffset,
+            long highWatermark,
+            long appliedIndex,
+            long committedIndex,
+            long bytesOnDisk,
+            String damage,
+            long stableOffset,
+            String oldestTransaction) {
+        this(
+                partition,
+                role,
+                term,
+                logStartOffset,
+                highWatermark,
+                appliedIndex,
+                committedIndex,
+                bytesOnDisk,
+                damage,
+                stableOffset,
+                oldestTransaction,
+                "",
+                0);
+    }
+
     /** For a replica without an open transaction. */
     public ReplicaDescription(
             TopicPartition partition,

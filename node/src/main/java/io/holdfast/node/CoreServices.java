@@ -11,7 +11,6 @@ import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.security.UserRates;
 import io.holdfast.node.server.ApiServer;
-import io.holdfast.node.stream.StreamServices;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.router.Router;
 
@@ -28,7 +27,7 @@ public record CoreServices(
         ConsumerGroupServices consumerGroups,
         QueueServices queueGroups,
         ImagePolicies policies,
-        StreamServices streams,
+
         Router router,
         LiveBus bus,
         UserRates rates,

@@ -32,6 +32,7 @@ import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.retention.Retention;
 import io.holdfast.node.schedule.ScheduleServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
@@ -84,8 +85,7 @@ final class NodeServices {
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
         DeletionGate deletions = new RelayWait(node);
-        steps.started(
-                "admin", new AdminServices(node, log.appends(), groups.metadata, base.channels, base.disk, deletions));
+        steps.started("admin", new AdminServices(node, log, groups.metadata, base.channels, base.disk, deletions));
         RecoveryServices.add(
                 node,
                 base.identity.self(),
@@ -108,7 +108,8 @@ final class NodeServices {
         DeadLetterRoute deadLetters = protocols.deadLetterRoute(node);
         queueGroups =
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
-        StreamServices streams = steps.started("streams", new StreamServices(node, log, queueGroups.idle()));
+        steps.started("retention", new Retention(node, consumers, log.holders()));
+        steps.started("streams", new StreamServices(node, log, queueGroups.idle()));
         GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
         base.figures.register(backlogs);
         base.figures.register(new TopicFigures(node));
@@ -120,7 +121,13 @@ final class NodeServices {
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
         steps.started(
                 "compaction",
-                new Compactor(state, node.metadata(), config, base.memory.share(MemoryUse.COMPACTION), base.registry));
+                new Compactor(
+                        state,
+                        node.metadata(),
+                        log.holders(),
+                        config,
+                        base.memory.share(MemoryUse.COMPACTION),
+                        base.registry));
         steps.started(
                 "index of subjects",
                 new SubjectIndexer(
@@ -138,7 +145,6 @@ final class NodeServices {
                 consumerGroups,
                 queueGroups,
                 groups.policies,
-                streams,
                 router,
                 bus,
                 security.guard().rates(),

@@ -13,9 +13,6 @@ import io.holdfast.node.message.BrokerSession;
 import io.holdfast.node.queue.feed.LoggedQueues;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.GrpcDialect;
-import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.retention.AwaitedRecords;
-import io.holdfast.node.retention.Retention;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +33,6 @@ public final class ProtocolHost {
     private GrpcDialect googleDialect = GrpcDialect.OWN;
     private @Nullable LoggedQueues loggedQueues;
     private BrokerSession.@Nullable Opener broker;
-    private boolean hasRetention;
 
     ProtocolHost(CoreServices core, NodeFoundation base, Steps steps) {
         this.core = core;
@@ -86,29 +82,10 @@ public final class ProtocolHost {
         return Objects.requireNonNull(loggedQueues, "the logged queues have not started");
     }
 
-    /** For the protocol whose clients wait for records. Without one, the node starts retention itself. */
-    public void startRetention(AwaitedRecords awaited) {
-        core.streams().keep(awaited);
-        Preconditions.checkState(!hasRetention, "retention has already started");
-        hasRetention = true;
-        NodeContext node = core.node();
-        started(
-                "retention",
-                new Retention(
-                        node.state(),
-                        core.consumerGroups().progress(),
-                        awaited,
-                        base.disk::isNearlyFull,
-                        node.executor(),
-                        node.timer()));
-    }
-
     /** Starts all protocols, and then serves their clients and those of HTTP. */
     RunningGateways start(Logins logins) throws IOException {
         base.protocols.all().forEach(protocol -> protocol.start(this));
-        if (!hasRetention) {
-            startRetention((topic, replica, dueOffset, byAge, bySize) -> dueOffset);
-        }
+        core.log().holders().protocolsStarted();
         RunningGateways running = started(
                 "gateways",
                 new RunningGateways(

@@ -47,7 +47,9 @@ public final class MqttPlugin implements ProtocolPlugin {
                         host.loggedQueues(),
                         retained,
                         store::sharedSubscriptions));
-        host.startRetention(host.started("retention for sessions", new SessionRetention(node, store, deliveries)));
+        core.log()
+                .holders()
+                .setSessions(host.started("retention for sessions", new SessionRetention(node, store, deliveries)));
         host.started("fallback topic", new FallbackMigration(node, store, router.fallback()));
         ClientSessions started = new ClientSessions(router, store, publishing, deliveries);
         sessions = started;

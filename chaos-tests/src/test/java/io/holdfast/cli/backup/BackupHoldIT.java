@@ -60,7 +60,8 @@ class BackupHoldIT {
                             .containsExactly(2L, 2L);
                     cluster.startAll();
                 }
-                assertThatThrownBy(() -> client.topics().trim(AGING, 1)).hasMessageContaining("a backup is copying");
+                assertThatThrownBy(() -> client.topics().trim(AGING, 1))
+                        .hasMessageContaining("kept for a running backup");
                 assertThat(cuts.hold(1, false)).isEqualTo(generation);
                 assertThat(List.of(batches(client, AGING), batches(client, STATES)))
                         .containsOnly(2);

@@ -90,7 +90,9 @@ public final class ClusterMessages {
                 replica.getBytesOnDisk(),
                 replica.getDamage(),
                 replica.hasStableOffset() ? replica.getStableOffset() : replica.getHighWatermark(),
-                replica.getOldestTransaction());
+                replica.getOldestTransaction(),
+                replica.getHeldBy(),
+                replica.getHeldFromOffset());
     }
 
     private static ReplicaRole fromProto(io.holdfast.v1.ReplicaRole role) {

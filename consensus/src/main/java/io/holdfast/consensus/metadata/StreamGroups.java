@@ -50,6 +50,13 @@ public final class StreamGroups {
         return group.getConfig().hasStreamConsumer() && !isWorkQueue(image.topic(group.getTopic()));
     }
 
+    /** Whether the topic is a stream that removes the records which its groups have finished. A mirror leaves that to its source. */
+    public static boolean deletesSettled(TopicRow topic) {
+        return !Mirrors.isReadOnly(topic)
+                && (isWorkQueue(topic)
+                        || topic.getConfig().getStream().getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST);
+    }
+
     public static boolean isWorkQueue(@Nullable TopicRow topic) {
         return topic != null
                 && topic.getConfig().getStream().getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE;

@@ -1,5 +1,7 @@
 package io.holdfast.consensus.metadata;
 
+import com.google.protobuf.Duration;
+import com.google.protobuf.util.Durations;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.Subject;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class SubjectHomes {
     /** The topic that stores messages which must be stored, but have no home. It is not the home of their subjects. */
     public static final String FALLBACK = "holdfast-mqtt";
+    /** The age limit with which nodes create that topic. */
+    public static final Duration FALLBACK_AGE = Durations.fromDays(7);
 
     static final SubjectHomes NONE = new SubjectHomes(Map.of(), new FilterMap<>(), FormerHomes.NONE);
 

@@ -46,18 +46,26 @@ public final class LogCommands {
 
     /** Deletes records, except for those that the command spares when it is applied. Completes with the log's new start offset. */
     public CompletableFuture<Long> trim(TrimCommand trim) {
-        long beforeOffset = trim.getBeforeOffset();
+        try {
+            checkTrim(trim.getBeforeOffset());
+        } catch (Refusal outOfRange) {
+            return CompletableFuture.failedFuture(outOfRange);
+        }
+        return propose(entry -> entry.setTrim(trim)).thenApply(PartitionReply::getLogStartOffset);
+    }
+
+    /** @throws Refusal unless readers can reach this offset */
+    public void checkTrim(long beforeOffset) {
         if (beforeOffset > replica.highWatermark()) {
-            return CompletableFuture.failedFuture(replica.log().outOfRange(beforeOffset));
+            throw replica.log().outOfRange(beforeOffset);
         }
         long stable = replica.stableOffset();
         if (beforeOffset > stable) {
-            return CompletableFuture.failedFuture(Refusal.of(
+            throw Refusal.of(
                     ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                     "delete only the records before offset " + stable + ", or wait: an open transaction begins there",
-                    Map.of("stable_offset", Long.toString(stable))));
+                    Map.of("stable_offset", Long.toString(stable)));
         }
-        return propose(entry -> entry.setTrim(trim)).thenApply(PartitionReply::getLogStartOffset);
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.holdfast.node.admin;
 
 import io.holdfast.consensus.metadata.MetadataReplica;
-import io.holdfast.node.log.AppendValidator;
+import io.holdfast.node.log.LogServices;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.NodeContext;
 
@@ -11,15 +11,15 @@ public final class AdminServices implements AutoCloseable {
 
     public AdminServices(
             NodeContext node,
-            AppendValidator appends,
+            LogServices log,
             MetadataReplica metadata,
             NodeChannels channels,
             DiskFacts disk,
             DeletionGate deletions) {
         engine = new EngineWatch(node, disk);
-        node.api().add(new TopicOperations(node, appends, deletions).service());
+        node.api().add(new TopicOperations(node, log.trims(), deletions).service());
         node.api().add(new RouteOperations(node).service());
-        node.api().add(new ClusterOperations(node, metadata, channels, disk, engine).service());
+        node.api().add(new ClusterOperations(node, metadata, channels, disk, engine, log.holders()).service());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.SetNodeStateCommand;
+import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.peer.NodeChannels;
@@ -52,11 +53,16 @@ public final class ClusterOperations {
     private final ScheduledExecutorService timer;
 
     ClusterOperations(
-            NodeContext node, MetadataReplica metadata, NodeChannels channels, DiskFacts disk, EngineWatch watch) {
+            NodeContext node,
+            MetadataReplica metadata,
+            NodeChannels channels,
+            DiskFacts disk,
+            EngineWatch watch,
+            RecordHolders holders) {
         this.state = node.state();
         this.metadata = metadata;
         this.client = node.metadata();
-        this.report = new ClusterReport(state, metadata, channels, disk, node.headers());
+        this.report = new ClusterReport(state, metadata, channels, disk, node.headers(), holders);
         this.engine = new EngineOperations(node, watch);
         this.headers = node.headers();
         this.access = node.access();

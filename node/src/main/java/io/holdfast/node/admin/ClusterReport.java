@@ -10,6 +10,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.GroupHealth;
 import io.holdfast.node.peer.NodeChannels;
@@ -45,14 +46,21 @@ final class ClusterReport {
     private final NodeChannels channels;
     private final DiskFacts disk;
     private final Headers headers;
+    private final RecordHolders holders;
 
     ClusterReport(
-            ClusterState state, MetadataReplica metadata, NodeChannels channels, DiskFacts disk, Headers headers) {
+            ClusterState state,
+            MetadataReplica metadata,
+            NodeChannels channels,
+            DiskFacts disk,
+            Headers headers,
+            RecordHolders holders) {
         this.state = state;
         this.metadata = metadata;
         this.channels = channels;
         this.disk = disk;
         this.headers = headers;
+        this.holders = holders;
     }
 
     /** @param maySee whether the caller may see a transactional id */
@@ -201,6 +209,10 @@ final class ClusterReport {
                         .setCommittedIndex(Math.max(0, replica.group().committedIndex()))
                         .setBytesOnDisk(replica.log().bytesOnDisk());
                 addOldestTransaction(status, replica, maySee);
+                holders.lastHold(group)
+                        .filter(hold -> state.leads(replica))
+                        .ifPresent(
+                                hold -> status.setHeldBy(hold.holder().text()).setHeldFromOffset(hold.offset()));
             } else if (damage == null) {
                 continue;
             }

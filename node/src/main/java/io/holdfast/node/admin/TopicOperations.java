@@ -16,7 +16,7 @@ import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
-import io.holdfast.node.log.AppendValidator;
+import io.holdfast.node.log.Trims;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.metadata.SystemTopics;
@@ -64,7 +64,7 @@ public final class TopicOperations {
     private final AccessControl access;
     private final Headers headers;
     private final Forwarder forwarder;
-    private final AppendValidator appends;
+    private final Trims trims;
     private final Executor executor;
     private final ScheduledExecutorService timer;
     private final Limits limits;
@@ -72,14 +72,14 @@ public final class TopicOperations {
     private final TopicUpdates updates;
     private final DeletionGate deletions;
 
-    TopicOperations(NodeContext node, AppendValidator appends, DeletionGate deletions) {
+    TopicOperations(NodeContext node, Trims trims, DeletionGate deletions) {
         this.deletions = deletions;
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
         this.headers = node.headers();
         this.forwarder = node.forwarder();
-        this.appends = appends;
+        this.trims = trims;
         this.executor = node.executor();
         this.timer = node.timer();
         this.limits = node.config().limits();
@@ -291,7 +291,7 @@ public final class TopicOperations {
         return forwarder.run(
                 context,
                 group,
-                () -> appends.trim(group, request.getBeforeOffset())
+                () -> trims.trim(group, request.getBeforeOffset())
                         .thenApply(start -> TrimTopicResponse.newBuilder()
                                 .setHeader(headers.header())
                                 .setLogStartOffset(start)

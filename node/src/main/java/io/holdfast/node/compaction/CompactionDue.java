@@ -31,7 +31,7 @@ public final class CompactionDue {
     }
 
     /**
-     * @param unsettled first offset that a queue group still needs
+     * @param unsettled first offset that a holder still needs
      * @param tombstonesStay keeps tombstones in a partition that was split off, because a record they supersede may be in its parent
      * @return null if the partition must not be compacted now
      */

@@ -9,19 +9,18 @@ import io.holdfast.consensus.compaction.CompactionPass.Source;
 import io.holdfast.consensus.compaction.LastOffsets;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.deletion.Cause;
+import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.log.LogSlice;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +41,7 @@ public final class Compactor implements AutoCloseable {
 
     private final ClusterState state;
     private final MetadataClient metadata;
+    private final RecordHolders holders;
     private final NodeConfig config;
     private final MemoryShare memory;
     /** Limits the bytes that passes and rewrites read; they write fewer. */
@@ -57,11 +57,13 @@ public final class Compactor implements AutoCloseable {
     public Compactor(
             ClusterState state,
             MetadataClient metadata,
+            RecordHolders holders,
             NodeConfig config,
             MemoryShare memory,
             MetricRegistry registry) {
         this.state = state;
         this.metadata = metadata;
+        this.holders = holders;
         this.config = config;
         this.memory = memory.limitTo(config.compactionBytesMax());
         rate = RateLimiter.create(config.compactionBytesPerSecond());
@@ -119,8 +121,9 @@ public final class Compactor implements AutoCloseable {
         }
         boolean splitOff =
                 topic.getAssignments(replica.group().group().partition()).hasParent();
-        Scope scope = CompactionDue.of(replica, topic.getConfig().getCompaction(), unsettled(replica), splitOff, nowMs);
-        if (scope == null || isHeld()) {
+        long until = holders.deletableUntil(replica, Cause.COMPACTION, replica.stableOffset());
+        Scope scope = CompactionDue.of(replica, topic.getConfig().getCompaction(), until, splitOff, nowMs);
+        if (scope == null || isHeldNow(replica, until)) {
             return;
         }
         long started = System.nanoTime();
@@ -142,11 +145,11 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** Ask it after the scope is fixed. If the current metadata have no hold, all records of the scope precede the cut of any backup. */
-    private boolean isHeld() {
-        MetadataImage known = state.image();
-        return known.holds().keepRecords()
-                || (known.supports(FeatureLevel.THIRD)
-                        && metadata.current(METADATA_TIMEOUT).join().holds().keepRecords());
+    private boolean isHeldNow(PartitionReplica replica, long until) {
+        if (state.image().supports(FeatureLevel.THIRD)) {
+            state.publish(metadata.current(METADATA_TIMEOUT).join());
+        }
+        return holders.obstacle(replica, Cause.COMPACTION, until).isPresent();
     }
 
     private Source paced(Source source) {
@@ -155,15 +158,6 @@ public final class Compactor implements AutoCloseable {
             rate.acquire(Math.max(1, slice.bytes().remaining()));
             return slice;
         };
-    }
-
-    /** The first offset that a queue group of the topic, or the relay to bound queues, still needs. */
-    private long unsettled(PartitionReplica replica) {
-        List<Long> groups = state.image().groupsUsing(replica.group().group()).stream()
-                .map(GroupRow::getGroupId)
-                .toList();
-        return Math.min(
-                replica.relay().needed(), replica.queues().coordinator().views().needed(groups));
     }
 
     /** Rewrites at most one group of segments, so that a busy partition cannot keep the others waiting. Returns whether it did. */

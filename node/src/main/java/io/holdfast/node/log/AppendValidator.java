@@ -1,7 +1,6 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.BackupHolds;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
@@ -178,15 +177,6 @@ public final class AppendValidator {
         return leader(group)
                 .commands()
                 .restore(skipFrom, firstOffset, appendMs, batches, state.image().supports(FeatureLevel.THIRD));
-    }
-
-    /** Deletes the records before an offset from a partition that this node leads. Completes with the new start offset. */
-    public CompletableFuture<Long> trim(GroupId group, long beforeOffset) {
-        checkMayPurge(state.image().topic(group.topicId()));
-        if (state.image().holds().keepRecords()) {
-            throw BackupHolds.refusal();
-        }
-        return leaderReplica(group).commands().trim(beforeOffset);
     }
 
     /** @throws Refusal if clients may not delete ranges of the topic's records */

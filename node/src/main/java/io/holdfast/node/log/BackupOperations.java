@@ -8,6 +8,8 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.MirrorCopy;
+import io.holdfast.node.deletion.Cause;
+import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -44,10 +46,12 @@ public final class BackupOperations {
     private final Semaphore room = new Semaphore(AT_A_TIME);
     private final NodeContext node;
     private final AppendValidator appends;
+    private final RecordHolders holders;
 
-    BackupOperations(NodeContext node, AppendValidator appends) {
+    BackupOperations(NodeContext node, AppendValidator appends, RecordHolders holders) {
         this.node = node;
         this.appends = appends;
+        this.holders = holders;
     }
 
     /** The operations, by method. */
@@ -93,14 +97,13 @@ public final class BackupOperations {
         check(request.getBatches());
         checkOffset(request.getNextOffset());
         checkOffset(request.getStartOffset());
-        long start = node.state().image().holds().keepRecords() ? 0 : request.getStartOffset();
         List<Placed> batches = batches(request.getBatches());
         PartitionReplica replica = batches.isEmpty() ? appends.leaderReplica(group) : appends.leaderWithSpace(group);
         MirrorCopy copy = MirrorCopy.newBuilder()
                 .setEpoch(request.getEpoch())
                 .setFromOffset(request.getBatches().getFirstOffset())
                 .setNextOffset(request.getNextOffset())
-                .setStartOffset(start)
+                .setStartOffset(holders.deletableUntil(replica, Cause.SOURCE, request.getStartOffset()))
                 .build();
         return limited(() -> counted(group, batches, replica.commands().copy(copy, batches)));
     }

@@ -2,6 +2,7 @@ package io.holdfast.node.log;
 
 import io.holdfast.internal.v1.NodeProducerServiceGrpc;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -17,6 +18,8 @@ import java.util.function.BooleanSupplier;
 /** Publishes, reads and restores records. Other features append and read through {@link #appends} and {@link #reads}. */
 public final class LogServices {
     private final AppendValidator appends;
+    private final RecordHolders holders;
+    private final Trims trims;
     private final Reads reads;
     private final BackupOperations restores;
     private final LogOperations operations;
@@ -24,10 +27,12 @@ public final class LogServices {
     /** @param isDiskFull whether the node must refuse new records */
     public LogServices(NodeContext node, TransactionGate transactions, BooleanSupplier isDiskFull) {
         appends = new AppendValidator(node.state(), node.config().limits(), node.metrics(), isDiskFull);
+        holders = new RecordHolders(node.state(), isDiskFull);
+        trims = new Trims(node, appends, holders);
         reads = new Reads(node);
         operations = new LogOperations(node, appends, reads, transactions);
         node.api().add(operations.service());
-        restores = new BackupOperations(node, appends);
+        restores = new BackupOperations(node, appends, holders);
         node.api().add(restores.service());
         node.api()
                 .addInternal(ApiService.of(NodeProducerServiceGrpc.getServiceDescriptor())
@@ -37,6 +42,14 @@ public final class LogServices {
 
     public AppendValidator appends() {
         return appends;
+    }
+
+    public RecordHolders holders() {
+        return holders;
+    }
+
+    public Trims trims() {
+        return trims;
     }
 
     public BatchWriter writer() {

@@ -1,19 +1,20 @@
 package io.holdfast.node.retention;
 
+import com.google.common.primitives.Longs;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.Projects;
 import io.holdfast.consensus.partition.PartitionReplica;
-import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
-import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.internal.v1.GroupSnapshotRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
+import io.holdfast.node.deletion.Cause;
+import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.SettledRetention;
@@ -24,10 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,14 +36,8 @@ import org.slf4j.LoggerFactory;
  * Deletes records that their topics do not need to keep, in partitions that this node leads: because of age or size, or because all groups
  * have finished them. A replicated trim deletes the records on all replicas at the same position. Disk space is freed in whole segments.
  *
- * <p>The rule: a record is deleted if age or size require it, or if all groups have finished it and the topic deletes such records. If the
- * topic protects unsettled records, none is deleted before all groups have finished it. A queue group has finished the records it has
- * settled; a consumer group, those before its committed offset. While a shard of the consumer groups does not answer, records that depend
- * on it are kept.
- *
- * <p>Snapshots of queue groups keep their records against all of this, except against the size limit of a topic that does not protect
- * unsettled records: that limit protects the disk. Sessions keep records through {@link AwaitedRecords}. The hold of a backup keeps all
- * records, unless the disk is nearly full.
+ * <p>This class finds what is due, and {@link RecordHolders} decides what must stay. While a shard of the consumer groups does not answer,
+ * records that depend on it are kept.
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -53,26 +47,18 @@ public final class Retention implements AutoCloseable {
 
     private final ClusterState state;
     private final ConsumerGroupProgress streams;
-    private final AwaitedRecords awaited;
-    private final BooleanSupplier isDiskFull;
+    private final RecordHolders holders;
     private final Executor executor;
     private final RepeatedTask rounds;
     private final AtomicBoolean asking = new AtomicBoolean();
     private int round;
 
-    public Retention(
-            ClusterState state,
-            ConsumerGroupProgress streams,
-            AwaitedRecords awaited,
-            BooleanSupplier isDiskFull,
-            Executor executor,
-            ScheduledExecutorService timer) {
-        this.state = state;
+    public Retention(NodeContext node, ConsumerGroupProgress streams, RecordHolders holders) {
+        this.state = node.state();
         this.streams = streams;
-        this.awaited = awaited;
-        this.isDiskFull = isDiskFull;
-        this.executor = executor;
-        rounds = new RepeatedTask(this::go, ROUND_MS, executor, timer);
+        this.holders = holders;
+        this.executor = node.executor();
+        rounds = new RepeatedTask(this::go, ROUND_MS, executor, node.timer());
     }
 
     private void go() {
@@ -93,10 +79,10 @@ public final class Retention implements AutoCloseable {
             } else if (state.leads(replica) && (replica.isOpen() || includesHibernated)) {
                 try {
                     Candidate candidate = look(topic, replica);
-                    if (!candidate.dependsOnGroups()) {
-                        trim(candidate, candidate.limit, List.of());
-                    } else if (candidate.limitAtMost() > replica.log().startOffset()) {
+                    if (candidate.dependsOnConsumerGroups()) {
                         candidates.add(candidate);
+                    } else {
+                        trim(candidate, RecordHolders.UNKNOWN);
                     }
                 } catch (Refusal e) {
                     LOG.debug("cannot apply the retention of {} yet: {}", group, e.message());
@@ -114,21 +100,13 @@ public final class Retention implements AutoCloseable {
                 || config.getProtectUnsettled()
                 || isHeldByRelay(replica, config.getRetainBytes());
         replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
-        long limit = replica.log().startOffset();
-        if (config.hasRetainFor()) {
-            long oldest = WallClock.millis() - Projects.retainMs(state.image(), topic);
-            limit = Math.max(limit, replica.log().offsetAt(oldest));
-        }
+        long byAge = config.hasRetainFor()
+                ? replica.log().offsetAt(WallClock.millis() - Projects.retainMs(state.image(), topic))
+                : 0;
         long bySize = config.getRetainBytes() > 0 && !config.getRejectWhenFull()
                 ? replica.log().offsetKeeping(config.getRetainBytes())
                 : 0;
-        List<Long> groups = state.image().groupsUsing(replica.group().group()).stream()
-                .map(GroupRow::getGroupId)
-                .toList();
-        OptionalLong settled = groups.isEmpty()
-                ? OptionalLong.empty()
-                : OptionalLong.of(replica.queues().coordinator().views().needed(groups));
-        return new Candidate(topic, replica, Math.max(limit, bySize), limit, bySize, groups, settled);
+        return new Candidate(config, replica, byAge, bySize, holders.neededByQueueGroups(replica));
     }
 
     /** Whether a record beyond the size limit waits for a bound queue that does not take it. */
@@ -152,13 +130,7 @@ public final class Retention implements AutoCloseable {
                 .collect(Collectors.toSet());
         streams.of(topicIds)
                 .thenAcceptAsync(
-                        groups -> {
-                            for (Candidate candidate : candidates) {
-                                long to = candidate.limit(read(candidate.replica, groups));
-                                boolean byAge = !candidate.config().getProtectUnsettled() && to == candidate.limit;
-                                trim(candidate, to, byAge ? List.of() : candidate.queueGroupIds);
-                            }
-                        },
+                        groups -> candidates.forEach(candidate -> trim(candidate, unread(candidate.replica, groups))),
                         executor)
                 .whenComplete((ok, failure) -> {
                     asking.set(false);
@@ -168,95 +140,62 @@ public final class Retention implements AutoCloseable {
                 });
     }
 
-    /** The first offset that a consumer group still needs; empty if there is no such group. */
-    private static OptionalLong read(PartitionReplica replica, List<ConsumerGroupPositions> groups) {
+    /** The first offset that a consumer group still needs. */
+    private static long unread(PartitionReplica replica, List<ConsumerGroupPositions> groups) {
         return groups.stream()
                 .filter(group -> group.getTopicId() == replica.group().group().topicId())
                 .map(group -> Positions.needed(group, replica.group().group().partition(), replica.log()::offsetOf))
                 .flatMapToLong(OptionalLong::stream)
-                .min();
+                .min()
+                .orElse(RecordHolders.NONE);
     }
 
-    private void trim(Candidate candidate, long beforeOffset, List<Long> queueGroupIds) {
+    private void trim(Candidate candidate, long unread) {
         PartitionReplica replica = candidate.replica;
-        long start = replica.log().startOffset();
-        long sparedFrom = candidate.config().getProtectUnsettled() ? 0 : candidate.bySize;
-        long before = Math.min(
-                beforeOffset, Math.min(replica.stableOffset(), replica.relay().needed()));
-        if (before > start) {
-            before = Math.min(before, Math.max(sparedFrom, neededBySnapshots(replica)));
-        }
-        before = awaited.deletableUntil(candidate.topic, replica, before, candidate.byAge, candidate.bySize);
-        if (before <= start || (state.image().holds().keepRecords() && !isDiskFull.getAsBoolean())) {
-            return;
-        }
-        TrimCommand.Builder trim =
-                TrimCommand.newBuilder().setBeforeOffset(before).addAllQueueGroupIds(queueGroupIds);
-        if (state.image().supports(FeatureLevel.SECOND)) { // a snapshot can be saved before the command is applied
-            trim.setSparesSnapshotsFrom(sparedFrom);
-        }
-        replica.commands().trim(trim.build()).exceptionally(failure -> {
-            LOG.debug("could not trim {} yet: {}", replica.group().group(), failure.getMessage());
-            return 0L;
-        });
-    }
-
-    /** A snapshot has all records of a partition that is newer than itself, and no state there. */
-    private long neededBySnapshots(PartitionReplica replica) {
-        GroupId partition = replica.group().group();
-        List<GroupSnapshotRow> snapshots = state.image().snapshots().of(partition.topicId());
-        if (snapshots.isEmpty()) {
-            return Long.MAX_VALUE;
-        }
-        return snapshots.stream().anyMatch(snapshot -> snapshot.getPartitions() <= partition.partition())
-                ? 0
-                : replica.queues().coordinator().snapshots().needed();
+        FutureFailures.caught(() -> {
+                    TrimCommand trim = holders.planTrim(replica, candidate.due(unread), unread);
+                    return trim == null
+                            ? CompletableFuture.completedFuture(0L)
+                            : replica.commands().trim(trim);
+                })
+                .exceptionally(failure -> {
+                    LOG.debug("could not trim {} yet: {}", replica.group().group(), failure.getMessage());
+                    return 0L;
+                });
     }
 
     /**
      * A partition from which records may be deleted.
      *
-     * @param limit offset up to which age or size require it
      * @param byAge offset up to which age requires it
      * @param bySize offset up to which size requires it
-     * @param settled offset up to which all queue groups have settled; empty if there are none
+     * @param unsettled the first offset that a queue group needs
      */
-    private record Candidate(
-            TopicRow topic,
-            PartitionReplica replica,
-            long limit,
-            long byAge,
-            long bySize,
-            List<Long> queueGroupIds,
-            OptionalLong settled) {
-        TopicConfig config() {
-            return topic.getConfig();
-        }
-
-        boolean dependsOnGroups() {
-            return config().getProtectUnsettled() || settledGo();
+    private record Candidate(TopicConfig config, PartitionReplica replica, long byAge, long bySize, long unsettled) {
+        /** Whether their positions can change the result. To get them takes a request to each shard. */
+        boolean dependsOnConsumerGroups() {
+            long settled = deletesSettled() ? Math.min(unsettled, replica.stableOffset()) : 0;
+            return (config.getProtectUnsettled() || deletesSettled())
+                    && Longs.max(byAge, bySize, settled) > replica.log().startOffset();
         }
 
         /** In a work queue, records wait for its one queue group, even if consumer groups have read them. */
-        private boolean settledGo() {
-            return config().getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST
-                    || (config().getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE && settled.isPresent());
+        private boolean deletesSettled() {
+            return config.getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST
+                    || (config.getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE
+                            && unsettled != RecordHolders.NONE);
         }
 
-        /** The offset up to which records could be deleted if no consumer group needed any. */
-        long limitAtMost() {
-            return Math.max(limit, limit(OptionalLong.of(Long.MAX_VALUE)));
-        }
-
-        /** @param read offset up to which all consumer groups have read; empty if there are none */
-        long limit(OptionalLong read) {
-            if (settled.isEmpty() && read.isEmpty()) {
-                return limit;
-            }
-            long done = Math.min(
-                    replica.stableOffset(), Math.min(settled.orElse(Long.MAX_VALUE), read.orElse(Long.MAX_VALUE)));
-            long to = settledGo() ? Math.max(limit, done) : limit;
-            return config().getProtectUnsettled() ? Math.min(to, done) : to;
+        Map<Cause, Long> due(long unread) {
+            long stable = replica.stableOffset();
+            boolean hasGroups = Math.min(unsettled, unread) != RecordHolders.NONE;
+            return Map.of(
+                    Cause.AGE,
+                    Math.min(byAge, stable),
+                    Cause.SIZE,
+                    Math.min(bySize, stable),
+                    Cause.SETTLED,
+                    deletesSettled() && hasGroups ? stable : 0);
         }
     }
 

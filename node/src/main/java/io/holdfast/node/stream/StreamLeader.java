@@ -4,7 +4,6 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.StreamGroups;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.stream.ReplicaStream;
@@ -12,15 +11,14 @@ import io.holdfast.consensus.stream.StreamFilter;
 import io.holdfast.consensus.stream.StreamSearch;
 import io.holdfast.internal.v1.StreamCommand;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.metadata.SystemTopics;
+import io.holdfast.node.deletion.Cause;
+import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.retention.AwaitedRecords;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.SettledRetention;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -28,7 +26,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +46,7 @@ final class StreamLeader {
     private @Nullable SettledSweep sweep;
 
     /** What the streams of a node share. */
-    record Resources(
-            NodeContext node, MetadataRefresh metadata, Supplier<AwaitedRecords> awaited, BooleanSupplier isDiskFull) {}
+    record Resources(NodeContext node, MetadataRefresh metadata, RecordHolders holders) {}
 
     StreamLeader(Resources resources, PartitionReplica replica) {
         this.resources = resources;
@@ -64,13 +60,6 @@ final class StreamLeader {
                 node.state().image().topic(replica.group().group().topicId()), TopicRow.getDefaultInstance());
     }
 
-    private boolean deletesSettled() {
-        SettledRetention settled = topic().getConfig().getStream().getSettled();
-        return !Mirrors.isReadOnly(topic())
-                && (settled == SettledRetention.SETTLED_RETENTION_INTEREST
-                        || settled == SettledRetention.SETTLED_RETENTION_WORK_QUEUE);
-    }
-
     /** Completes when all records are removed that the settings and the settlements so far do not keep. */
     CompletableFuture<Void> catchUp() {
         return catchUps.ask();
@@ -80,7 +69,7 @@ final class StreamLeader {
         long nowMs = replica.nowMs();
         long end = replica.highWatermark();
         // A group that this node does not know yet may want the records.
-        CompletableFuture<Void> swept = deletesSettled()
+        CompletableFuture<Void> swept = StreamGroups.deletesSettled(topic())
                 ? resources.metadata.refreshed().thenComposeAsync(ok -> sweep(end), node.executor())
                 : DONE;
         return swept.thenCompose(ok -> enforce(nowMs));
@@ -95,7 +84,7 @@ final class StreamLeader {
     }
 
     private CompletableFuture<Void> removeSettled(SettledSweep current) {
-        return current.isDone() || !deletesSettled()
+        return current.isDone() || !StreamGroups.deletesSettled(topic())
                 ? DONE
                 : remove(current.next(StreamGroups.isWorkQueue(topic())))
                         .thenComposeAsync(count -> removeSettled(current), node.executor());
@@ -144,44 +133,32 @@ final class StreamLeader {
                 .thenComposeAsync(more -> purge(filter, left, removed + more), node.executor());
     }
 
-    /** Takes the removed records out of the log, except those that a backup, a bound queue or a session still has to read. */
+    /** Takes the removed records out of the log, except those that a holder still needs. */
     CompletableFuture<Void> release() {
         return releases.ask();
     }
 
     /** The plan precedes the look at the metadata. If they have no hold then, each of its removals precedes the cut of any backup. */
     private CompletableFuture<Void> releaseAll() {
-        StreamCommand.Builder plan = isHeld() ? null : stream.planRelease(releasableUntil());
+        long until = releasableUntil();
+        StreamCommand.Builder plan = stream.planRelease(until);
         if (plan == null) {
             return DONE;
         }
         return resources
                 .metadata
                 .refreshed()
-                .thenCompose(ok -> isHeld()
-                        ? DONE
-                        : stream.propose(plan)
-                                .thenComposeAsync(
-                                        released -> stream.hasManyUnreleased() ? releaseAll() : DONE, node.executor()));
+                .thenComposeAsync(
+                        ok -> releasableUntil() < until
+                                ? DONE
+                                : stream.propose(plan)
+                                        .thenComposeAsync(
+                                                released -> stream.hasManyUnreleased() ? releaseAll() : DONE,
+                                                node.executor()),
+                        node.executor());
     }
 
-    /** A session counts like a group, and tells only where it is. */
     private long releasableUntil() {
-        long until = Math.min(replica.highWatermark(), replica.relay().needed());
-        return deletesSettled() && node.state().image().topic(SystemTopics.SESSIONS) != null
-                ? resources
-                        .awaited
-                        .get()
-                        .deletableUntil(
-                                topic(),
-                                replica,
-                                Math.min(until, stream.describe().getFirstOffset()),
-                                0,
-                                0)
-                : until;
-    }
-
-    private boolean isHeld() {
-        return node.state().image().holds().keepRecords() && !resources.isDiskFull.getAsBoolean();
+        return resources.holders.deletableUntil(replica, Cause.STREAM, replica.highWatermark());
     }
 }

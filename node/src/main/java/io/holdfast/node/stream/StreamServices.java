@@ -6,18 +6,15 @@ import io.holdfast.node.queue.IdleQueueGroups;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.retention.AwaitedRecords;
 import io.holdfast.v1.StreamServiceGrpc;
 
 /** Adds the service of streams, and applies the limits of those that this node leads. */
 public final class StreamServices implements AutoCloseable {
     private final StreamLeaders leaders;
-    private volatile AwaitedRecords awaited = (topic, replica, before, byAge, bySize) -> 0;
 
     public StreamServices(NodeContext node, LogServices log, IdleQueueGroups idle) {
         MetadataRefresh metadata = new MetadataRefresh(node.state(), node.metadata(), node.executor());
-        leaders =
-                new StreamLeaders(new StreamLeader.Resources(node, metadata, () -> awaited, log.appends()::isDiskFull));
+        leaders = new StreamLeaders(new StreamLeader.Resources(node, metadata, log.holders()));
         StreamOperations operations = new StreamOperations(node, log.appends(), leaders, idle);
         node.api()
                 .add(ApiService.of(StreamServiceGrpc.getServiceDescriptor())
@@ -29,11 +26,6 @@ public final class StreamServices implements AutoCloseable {
                         .unary(StreamServiceGrpc.getCopyGapsMethod(), operations::copyGaps)
                         .unary(StreamServiceGrpc.getDescribeStreamConsumerMethod(), operations::describeConsumer)
                         .build());
-    }
-
-    /** Until this call, settled records stay in the log. */
-    public void keep(AwaitedRecords records) {
-        awaited = records;
     }
 
     @Override

@@ -147,7 +147,7 @@ public final class LetterTopics {
                 .run(
                         context,
                         group,
-                        () -> log.appends().trim(group, range.getBeforeOffset()),
+                        () -> log.trims().trim(group, range.getBeforeOffset()),
                         leader -> GrpcFutures.map(
                                 TopicServiceGrpc.newFutureStub(leader).trimTopic(request),
                                 TrimTopicResponse::getLogStartOffset))

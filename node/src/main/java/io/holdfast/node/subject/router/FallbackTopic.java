@@ -1,6 +1,5 @@
 package io.holdfast.node.subject.router;
 
-import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
@@ -16,7 +15,7 @@ public final class FallbackTopic {
     public static final String NAME = SubjectHomes.FALLBACK;
 
     private static final TopicConfig CONFIG = TopicConfig.newBuilder()
-            .setRetainFor(Durations.fromDays(7))
+            .setRetainFor(SubjectHomes.FALLBACK_AGE)
             .setRetainBytes(1L << 30)
             .build();
 
@@ -41,11 +40,6 @@ public final class FallbackTopic {
      */
     public static @Nullable TopicRow forSessions(MetadataImage image, Subject subject) {
         return subject.isInbox() ? null : of(image);
-    }
-
-    /** Whether its limit by age is the one that a node has given it, and so was not chosen for the messages that sessions wait for. */
-    public static boolean hasDefaultAge(TopicRow topic) {
-        return topic.getConfig().getRetainFor().equals(CONFIG.getRetainFor());
     }
 
     /** Creates the topic if it does not exist. */

@@ -11,12 +11,11 @@ import io.holdfast.internal.v1.DeliveryNodeServiceGrpc;
 import io.holdfast.internal.v1.ListSlowSessionsRequest;
 import io.holdfast.internal.v1.ListSlowSessionsResponse;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.deletion.SessionNeeds;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
-import io.holdfast.node.retention.AwaitedRecords;
-import io.holdfast.node.subject.router.FallbackTopic;
 import io.holdfast.protocols.mqtt.session.delivery.SessionDeliveries;
 import io.holdfast.protocols.mqtt.session.delivery.SessionOffsets;
 import io.holdfast.protocols.mqtt.session.store.SessionStore;
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * them against its size and its default age. In a topic that lists subjects, a session counts like a group. While a shard of the sessions
  * does not answer, these topics keep all records. Any thread; a thread of its own reads the logs.
  */
-public final class SessionRetention implements AwaitedRecords, AutoCloseable {
+public final class SessionRetention implements SessionNeeds, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRetention.class);
     private static final long ROUND_MS = 1_000;
     private static final long ANSWER_SECONDS_MAX = 120;
@@ -72,36 +71,28 @@ public final class SessionRetention implements AwaitedRecords, AutoCloseable {
     }
 
     @Override
-    public long deletableUntil(TopicRow topic, PartitionReplica replica, long dueOffset, long byAge, long bySize) {
+    public long firstNeeded(TopicRow topic, PartitionReplica replica, long yieldedOffset, long dueOffset) {
         MetadataImage image = node.state().image();
         if (!(SubjectHomes.storesSubjects(topic) || topic.getEndedClaimsCount() > 0)
                 || !image.supports(FeatureLevel.THIRD)
                 || image.topic(SystemTopics.SESSIONS) == null) {
             return dueOffset;
         }
-        long ended = Math.max(replica.log().startOffset(), endedByOperator(topic, byAge, bySize));
+        // A stream names no end of its removed records, and the search would never stop.
+        long due = topic.getConfig().hasStream()
+                ? Math.min(dueOffset, replica.stream().describe().getFirstOffset())
+                : dueOffset;
         GroupId partition = replica.group().group();
-        OverdueRecords overdue = dueOffset <= ended
+        OverdueRecords overdue = due <= Math.max(replica.log().startOffset(), yieldedOffset)
                 ? partitions.get(partition)
                 : partitions.computeIfAbsent(
                         partition,
                         first -> new OverdueRecords(replica, node.config().sessionBacklogBytesMax()));
         if (overdue == null) {
-            return dueOffset;
+            return due;
         }
-        overdue.dueOffset = dueOffset;
-        return Math.min(dueOffset, Math.max(ended, overdue.firstAwaited));
-    }
-
-    /** The offset before which records go although sessions wait for them. */
-    private static long endedByOperator(TopicRow topic, long byAge, long bySize) {
-        if (topic.getConfig().getProtectUnsettled()) {
-            return 0;
-        }
-        if (topic.getName().equals(FallbackTopic.NAME)) {
-            return FallbackTopic.hasDefaultAge(topic) ? 0 : byAge;
-        }
-        return Math.max(byAge, bySize);
+        overdue.dueOffset = due;
+        return Math.min(due, overdue.firstAwaited);
     }
 
     private void round() {

@@ -1,0 +1,124 @@
+package io.holdfast.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.client.Binding;
+import io.holdfast.client.ClientSettings;
+import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Position;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueDeclaration;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.SeekTarget;
+import io.holdfast.client.SettledRetention;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
+import io.holdfast.node.Node;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who keeps records from deletion, and how an operator finds out. */
+@Tag("ci")
+@Timeout(180)
+class RecordHoldersTest {
+    private static Node node;
+    private static HoldfastClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        node = OneNode.start(data, OneNode.newHost());
+        client = HoldfastClient.connect(ClientSettings.builder(node.address())
+                .requestTimeout(Duration.ofSeconds(15))
+                .build());
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    @Test
+    void shouldTrimOnlyAfterABoundQueueHasTheRecords() {
+        client.topics()
+                .create("orders", TopicConfig.builder().subjects("orders.>").build());
+        client.exchanges()
+                .declare(QueueDeclaration.of("billing")
+                        .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
+        client.exchanges().bind(Binding.toQueue("amq.topic", "billing", "orders.#"));
+        send("orders", "a", "b", "c");
+
+        assertThatThrownBy(() -> client.topics().trim(TopicPartition.of("orders", 0), 3))
+                .hasMessageContaining("kept for a bound queue");
+
+        assertThat(run("consume billing --queue declared --follow -n 3").lines())
+                .containsExactly("a", "b", "c");
+        assertThat(client.topics().trim(TopicPartition.of("orders", 0), 3)).isEqualTo(3);
+    }
+
+    @Test
+    void shouldNameEachHolderInTurn() throws InterruptedException {
+        client.topics()
+                .create(
+                        "jobs",
+                        TopicConfig.builder().settled(SettledRetention.INTEREST).build());
+        client.queueGroups()
+                .create("jobs", "workers", QueueGroupConfig.builder().build());
+        send("jobs", "a", "b", "c");
+        client.consumerGroups().create("audit", ConsumerGroupConfig.builder().build());
+        client.consumerGroups().seek("audit", List.of(new SeekTarget("jobs", 0, Position.offset(2))));
+        awaitHolder("a queue group", 0);
+
+        client.snapshots().create("before", "jobs", "workers");
+        run("consume jobs --queue workers --follow -n 3");
+        awaitHolder("a snapshot", 0);
+
+        client.snapshots().delete("before");
+        awaitHolder("a consumer group", 2);
+
+        client.consumerGroups().delete("audit");
+        while (logStart() < 3) {
+            Thread.sleep(100);
+        }
+        assertThat(run("topic describe jobs")).doesNotContain("kept for");
+    }
+
+    private static void awaitHolder(String holder, long offset) throws InterruptedException {
+        while (logStart() < offset
+                || !run("topic describe jobs")
+                        .contains("partition 0: the records from offset " + offset + " on are kept for " + holder)) {
+            Thread.sleep(200);
+        }
+        assertThat(logStart()).isEqualTo(offset);
+    }
+
+    private static long logStart() {
+        return client.topics().offsets("jobs", Position.earliest()).get(0);
+    }
+
+    private static String run(String line) {
+        return CommandRun.output((line + " -a " + node.address()).split(" "));
+    }
+
+    private static void send(String topic, String... values) {
+        try (Producer producer = client.newProducer()) {
+            for (String value : values) {
+                producer.send(ProducerRecord.of(topic, null, value.getBytes(UTF_8))
+                                .withSubject(topic + ".new"))
+                        .join();
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.holdfast.node.deletion;
+
+import io.holdfast.consensus.metadata.StreamGroups;
+import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.internal.v1.TopicRow;
+
+/** Who can still need records, and against which causes. No switch has a default, so each new pair must be decided. */
+public enum Holder {
+    QUEUE_GROUP("a queue group"),
+    CONSUMER_GROUP("a consumer group"),
+    SNAPSHOT("a snapshot"),
+    BOUND_QUEUE("a bound queue"),
+    /** Asked after those above, because the sessions search only the records that these let go. */
+    SESSION("MQTT sessions"),
+    BACKUP("a running backup");
+
+    private final String text;
+
+    Holder(String text) {
+        this.text = text;
+    }
+
+    /** For messages to users. */
+    public String text() {
+        return text;
+    }
+
+    boolean keepsAgainst(Cause cause, TopicRow topic, boolean isDiskFull) {
+        boolean protects = topic.getConfig().getProtectUnsettled();
+        // The user has not chosen the limits of that topic.
+        boolean isFallback = topic.getName().equals(SubjectHomes.FALLBACK);
+        return switch (this) {
+            case QUEUE_GROUP ->
+                switch (cause) {
+                    case AGE, SIZE -> protects;
+                    case SETTLED, COMPACTION -> true;
+                    case STREAM, TRIM, SOURCE -> false;
+                };
+            case CONSUMER_GROUP ->
+                switch (cause) {
+                    case AGE, SIZE -> protects;
+                    case SETTLED -> true;
+                    case COMPACTION, STREAM, TRIM, SOURCE -> false;
+                };
+            case SNAPSHOT ->
+                switch (cause) {
+                    case AGE, SETTLED -> true;
+                    case SIZE -> protects;
+                    case COMPACTION, STREAM, TRIM, SOURCE -> false;
+                };
+            case BOUND_QUEUE ->
+                switch (cause) {
+                    case AGE, SIZE, SETTLED, COMPACTION, STREAM, TRIM -> true;
+                    case SOURCE -> false; // the source has relayed them
+                };
+            case SESSION ->
+                switch (cause) {
+                    case AGE ->
+                        protects
+                                || (isFallback
+                                        && topic.getConfig().getRetainFor().equals(SubjectHomes.FALLBACK_AGE));
+                    case SIZE -> protects || isFallback;
+                    case SETTLED -> true;
+                    case STREAM -> StreamGroups.deletesSettled(topic);
+                    case COMPACTION, TRIM, SOURCE -> false;
+                };
+            case BACKUP ->
+                switch (cause) {
+                    case AGE, SIZE, SETTLED, STREAM -> !isDiskFull;
+                    case COMPACTION, TRIM, SOURCE -> true;
+                };
+        };
+    }
+}

@@ -1,0 +1,195 @@
+package io.holdfast.node.deletion;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.GroupSnapshotRow;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.internal.v1.TrimCommand;
+import io.holdfast.node.metadata.ClusterState;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks each {@link Holder} how far a leader may delete the records of its partition. Any thread; blocks only for the local disk. */
+public final class RecordHolders {
+    /** The first needed offset of a holder that has not answered. */
+    public static final long UNKNOWN = 0;
+    /** The first needed offset of a holder that needs no record. */
+    public static final long NONE = Long.MAX_VALUE;
+
+    /** Deleters look at a hibernated partition every 30 s. */
+    private static final Duration REMEMBERED = Duration.ofSeconds(40);
+
+    private final ClusterState state;
+    private final BooleanSupplier isDiskFull;
+    /** Null while the protocols start. */
+    private final AtomicReference<@Nullable SessionNeeds> sessions = new AtomicReference<>();
+
+    private final Cache<Question, Hold> lastHolds =
+            CacheBuilder.newBuilder().expireAfterWrite(REMEMBERED).build();
+
+    /** A holder keeps the records from this offset on. */
+    public record Hold(Holder holder, long offset) {}
+
+    private record Question(GroupId partition, Cause cause) {}
+
+    public RecordHolders(ClusterState state, BooleanSupplier isDiskFull) {
+        this.state = state;
+        this.isDiskFull = isDiskFull;
+    }
+
+    public void setSessions(SessionNeeds needs) {
+        sessions.set(needs);
+    }
+
+    /** Until this call, a protocol may still bring sessions, so their records stay. */
+    public void protocolsStarted() {
+        sessions.compareAndSet(null, (topic, replica, yielded, due) -> NONE);
+    }
+
+    /** The offset before which records may go now, for a deleter that asks regularly. At most {@code dueOffset}. */
+    public long deletableUntil(PartitionReplica replica, Cause cause, long dueOffset) {
+        return deletableUntil(replica, Map.of(cause, dueOffset), UNKNOWN);
+    }
+
+    /**
+     * The trim that may be proposed now; null if it would delete nothing.
+     *
+     * @param due for each cause, the offset before which it deletes records
+     * @param unread the first offset that a consumer group needs, which only other nodes know
+     */
+    public @Nullable TrimCommand planTrim(PartitionReplica replica, Map<Cause, Long> due, long unread) {
+        long before = deletableUntil(replica, due, unread);
+        if (before <= replica.log().startOffset()) {
+            return null;
+        }
+        // A group can move back, and a snapshot can be saved, before the command is applied. So replicas check these
+        // two again.
+        TrimCommand.Builder trim = TrimCommand.newBuilder().setBeforeOffset(before);
+        if (before > yielded(Holder.QUEUE_GROUP, topic(replica), due)) {
+            trim.addAllQueueGroupIds(queueGroups(replica));
+        }
+        if (state.image().supports(FeatureLevel.SECOND)) {
+            trim.setSparesSnapshotsFrom(yielded(Holder.SNAPSHOT, topic(replica), due));
+        }
+        return trim.build();
+    }
+
+    /** Who is in the way of a single request to delete the records before an offset. */
+    public Optional<Hold> obstacle(PartitionReplica replica, Cause cause, long dueOffset) {
+        return Optional.ofNullable(
+                holds(replica, Map.of(cause, dueOffset), UNKNOWN).get(cause));
+    }
+
+    /** The earliest hold that the regular deleters of this node have met at their last look. */
+    public Optional<Hold> lastHold(GroupId partition) {
+        return Arrays.stream(Cause.values())
+                .map(cause -> lastHolds.getIfPresent(new Question(partition, cause)))
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingLong(Hold::offset));
+    }
+
+    private long deletableUntil(PartitionReplica replica, Map<Cause, Long> due, long unread) {
+        Map<Cause, Hold> holds = holds(replica, due, unread);
+        for (Cause cause : due.keySet()) {
+            lastHolds
+                    .asMap()
+                    .compute(new Question(replica.group().group(), cause), (question, last) -> holds.get(cause));
+        }
+        return Collections.max(limited(due, holds).values());
+    }
+
+    /** The earliest hold against each cause that has one. */
+    private Map<Cause, Hold> holds(PartitionReplica replica, Map<Cause, Long> due, long unread) {
+        TopicRow topic = topic(replica);
+        long start = replica.log().startOffset();
+        Map<Cause, Hold> holds = new EnumMap<>(Cause.class);
+        Map<Cause, Long> left = limited(due, holds);
+        for (Holder holder : Holder.values()) {
+            Map<Cause, Long> opposed = Maps.filterKeys(left, cause -> keeps(holder, cause, topic));
+            long needed = opposed.isEmpty() ? NONE : Math.max(start, firstNeeded(holder, topic, replica, left, unread));
+            opposed.forEach((cause, offset) -> {
+                if (needed < offset) {
+                    holds.put(cause, new Hold(holder, needed));
+                }
+            });
+        }
+        return holds;
+    }
+
+    /** A view, which follows the changes of the holds. */
+    private static Map<Cause, Long> limited(Map<Cause, Long> due, Map<Cause, Hold> holds) {
+        return Maps.transformEntries(
+                due, (cause, offset) -> holds.containsKey(cause) ? holds.get(cause).offset : offset);
+    }
+
+    private long firstNeeded(
+            Holder holder, TopicRow topic, PartitionReplica replica, Map<Cause, Long> due, long unread) {
+        return switch (holder) {
+            case QUEUE_GROUP -> neededByQueueGroups(replica);
+            case CONSUMER_GROUP -> unread;
+            case SNAPSHOT -> neededBySnapshots(replica);
+            case BOUND_QUEUE -> replica.relay().needed();
+            case SESSION -> {
+                SessionNeeds needs = sessions.get();
+                yield needs == null
+                        ? UNKNOWN
+                        : needs.firstNeeded(topic, replica, yielded(holder, topic, due), Collections.max(due.values()));
+            }
+            case BACKUP -> state.image().holds().keepRecords() ? 0 : NONE;
+        };
+    }
+
+    /** {@link #NONE} only if the partition has no queue group. */
+    public long neededByQueueGroups(PartitionReplica replica) {
+        List<Long> groups = queueGroups(replica);
+        return groups.isEmpty() ? NONE : replica.queues().coordinator().views().needed(groups);
+    }
+
+    private List<Long> queueGroups(PartitionReplica replica) {
+        return state.image().groupsUsing(replica.group().group()).stream()
+                .map(GroupRow::getGroupId)
+                .toList();
+    }
+
+    /** A snapshot has all records of a partition that is newer than itself, and no state there. */
+    private long neededBySnapshots(PartitionReplica replica) {
+        GroupId partition = replica.group().group();
+        List<GroupSnapshotRow> snapshots = state.image().snapshots().of(partition.topicId());
+        if (snapshots.isEmpty()) {
+            return NONE;
+        }
+        return snapshots.stream().anyMatch(snapshot -> snapshot.getPartitions() <= partition.partition())
+                ? 0
+                : replica.queues().coordinator().snapshots().needed();
+    }
+
+    /** The offset before which records go even if this holder needs them. */
+    private long yielded(Holder holder, TopicRow topic, Map<Cause, Long> due) {
+        return Maps.filterKeys(due, cause -> !keeps(holder, cause, topic)).values().stream()
+                .reduce(0L, Math::max);
+    }
+
+    private boolean keeps(Holder holder, Cause cause, TopicRow topic) {
+        return holder.keepsAgainst(cause, topic, isDiskFull.getAsBoolean());
+    }
+
+    private TopicRow topic(PartitionReplica replica) {
+        return Objects.requireNonNullElse(
+                state.image().topic(replica.group().group().topicId()), TopicRow.getDefaultInstance());
+    }
+}
