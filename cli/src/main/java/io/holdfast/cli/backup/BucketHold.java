@@ -51,6 +51,9 @@ final class BucketHold implements BackupStore.Hold {
                     .build());
     private final String holder = UUID.randomUUID() + " ";
     private volatile boolean hasConditions = true;
+    /** Some stores refuse every condition whose tag has quotes. */
+    private volatile boolean stripsQuotes;
+
     private volatile long renewedAt;
     private volatile boolean lost;
 
@@ -89,7 +92,11 @@ final class BucketHold implements BackupStore.Hold {
         Lock lock = read();
         for (int i = 0; i < TRIES && mayReplace.test(lock); i++) {
             boolean isCertain = write(content, lock);
+            Lock replaced = lock;
             lock = isCertain ? null : read();
+            if (lock != null && replaced != null && lock.content.equals(replaced.content)) {
+                stripsQuotes = !stripsQuotes; // the condition was true, so try its other form
+            }
             if (isCertain || (lock != null && lock.content.equals(content))) {
                 renewedAt = begun;
                 return true;
@@ -130,7 +137,7 @@ final class BucketHold implements BackupStore.Hold {
         if (hasConditions && replaced == null) {
             put.ifNoneMatch("*");
         } else if (hasConditions && replaced != null) {
-            put.ifMatch(replaced.response.eTag());
+            put.ifMatch(tag(replaced));
         }
         try {
             s3.putObject(put.build(), RequestBody.fromString(content));
@@ -146,6 +153,10 @@ final class BucketHold implements BackupStore.Hold {
             }
             return false;
         }
+    }
+
+    private String tag(Lock lock) {
+        return stripsQuotes ? lock.response.eTag().replace("\"", "") : lock.response.eTag();
     }
 
     private static boolean isUnsupported(S3Exception e) {
@@ -203,8 +214,7 @@ final class BucketHold implements BackupStore.Hold {
             return;
         }
         try {
-            s3.deleteObject(
-                    delete -> delete.bucket(bucket).key(key).ifMatch(hasConditions ? lock.response.eTag() : null));
+            s3.deleteObject(delete -> delete.bucket(bucket).key(key).ifMatch(hasConditions ? tag(lock) : null));
         } catch (S3Exception e) {
             if (isOwn(read())) { // fewer stores have conditions for deletions than for writes
                 s3.deleteObject(delete -> delete.bucket(bucket).key(key));

@@ -83,10 +83,15 @@ final class BucketStore implements BackupStore {
         if (bucket.isEmpty()) {
             throw new ConfigException("name a bucket, as in s3://BUCKET/PREFIX, not " + place);
         }
+        if (endpoint != null && !endpoint.toString().matches("(?i)https?://.+")) {
+            throw new ConfigException(
+                    "begin the address of the S3 server with https:// or http://: it is '" + endpoint + "'");
+        }
         String under = slash < 0 ? "" : path.substring(slash + 1);
         prefix = under.isEmpty() || under.endsWith("/") ? under : under + "/";
         S3ClientBuilder builder = S3Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder());
-        builder.overrideConfiguration(all -> all.addExecutionInterceptor(encryption));
+        builder.overrideConfiguration(all -> all.executionInterceptors(
+                endpoint == null ? List.of(encryption) : List.of(encryption, new ContentMd5())));
         if (endpoint != null) { // few compatible servers support buckets in host names, regions, or trailing checksums
             builder.endpointOverride(endpoint)
                     .forcePathStyle(true)

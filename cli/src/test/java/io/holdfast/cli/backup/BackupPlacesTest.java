@@ -102,6 +102,43 @@ class BackupPlacesTest {
     }
 
     @Test
+    @Timeout(60)
+    void shouldRenewInAStoreThatRefusesQuotedTags() throws Exception {
+        bucket.wantsBareTags = true;
+        try (BackupStore store = new BucketStore(
+                        "s3://b/main",
+                        bucket.endpoint(),
+                        Duration.ofSeconds(2),
+                        new BucketStore.Encryption(null, null));
+                BackupStore.Hold hold = store.hold()) {
+            while (bucket.writes.get() < 3) {
+                Thread.sleep(20);
+            }
+            assertThatThrownBy(store::hold).hasMessageContaining("another backup");
+        }
+    }
+
+    @Test
+    void shouldSendTheChecksumThatObjectLockDemands() throws IOException {
+        try (BackupStore store = store();
+                BackupStore.Hold hold = store.hold()) {
+            store.put(new byte[] {'a'}, "file");
+        }
+
+        assertThat(bucket.objects).containsEntry("main/file", "a");
+        assertThat(bucket.checksums).containsEntry("main/file", "DMF1ucDxtqgxw5niaXcmYQ==");
+        assertThat(bucket.checksums.get("main/lock")).hasSize(24);
+    }
+
+    @Test
+    void shouldAskForTheSchemeOfAnEndpoint() {
+        PlaceOptions place =
+                CommandLine.populateCommand(new PlaceOptions(), "s3://b/main", "--s3-endpoint=localhost:8333");
+
+        assertThatThrownBy(place::open).hasMessageContaining("with https:// or http://");
+    }
+
+    @Test
     void shouldTakeFolderMarkersForEmpty() throws IOException {
         List.of("main/", "main/.bzEmpty", "main/old/", "main/old_$folder$").forEach(key -> bucket.objects.put(key, ""));
         try (BackupStore store = store()) {

@@ -20,10 +20,12 @@ final class FakeBucket implements AutoCloseable {
 
     final Map<String, String> objects = new ConcurrentSkipListMap<>();
     final Map<String, String> encryptions = new ConcurrentSkipListMap<>();
+    final Map<String, String> checksums = new ConcurrentSkipListMap<>();
     final List<String> authorizations = new CopyOnWriteArrayList<>();
     final AtomicInteger writes = new AtomicInteger();
     volatile boolean losesAnswers;
     volatile boolean refusesConditions;
+    volatile boolean wantsBareTags;
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -59,10 +61,12 @@ final class FakeBucket implements AutoCloseable {
             answer(call, 200, list + "</ListBucketResult>");
         } else if (refusesConditions && (mustBeNew || match != null)) {
             answer(call, 501, "");
-        } else if ((mustBeNew && objects.containsKey(key)) || (match != null && !match.equals(tag(key)))) {
+        } else if ((mustBeNew && objects.containsKey(key))
+                || (match != null && !match.equals(wantsBareTags ? tag(key).replace("\"", "") : tag(key)))) {
             answer(call, 412, "");
         } else if (call.getRequestMethod().equals("PUT")) {
             objects.put(key, body);
+            checksums.put(key, String.valueOf(call.getRequestHeaders().getFirst("Content-MD5")));
             encryptions.put(
                     key,
                     call.getRequestHeaders().getFirst("x-amz-server-side-encryption") + " "
