@@ -64,6 +64,7 @@ class ChosenRestoreTest {
 
     @AfterEach
     void clear() {
+        client.consumerGroups().list().forEach(group -> client.consumerGroups().delete(group.name()));
         client.exchanges()
                 .queues("/")
                 .forEach(queue ->
@@ -97,6 +98,28 @@ class ChosenRestoreTest {
         assertThat(client.topics().list()).map(Topic::name).containsExactly("deleted", "replaced", "trimmed");
         assertThat(values("deleted")).containsExactly("a", "b");
         assertThat(values("replaced")).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldContinueTheConsumerGroupsOfAChosenTopic() {
+        List.of("deleted", "alive").forEach(name -> create(name, "a", "b", "c"));
+        client.consumerGroups().create("readers", ConsumerGroupConfig.builder().build());
+        seek("deleted", 2);
+        seek("alive", 1);
+        backup("create");
+        client.topics().delete("deleted");
+        seek("alive", 3);
+
+        assertThat(backup("restore", "--topic=deleted", "--topic=alive=then").err())
+                .contains("left out the offsets of consumer group readers in alive (partition 0 at 1)");
+
+        assertThat(client.consumerGroups().describe("readers").partitions())
+                .map(one -> one.partition().topic() + " " + one.committed())
+                .containsExactlyInAnyOrder("deleted 2", "alive 3");
+    }
+
+    private static void seek(String topic, long offset) {
+        client.consumerGroups().seek("readers", List.of(new SeekTarget(topic, 0, Position.offset(offset))));
     }
 
     @Test

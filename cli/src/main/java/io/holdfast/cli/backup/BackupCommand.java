@@ -226,8 +226,8 @@ public final class BackupCommand extends CommandGroup {
                             names = {"-t", "--topic"},
                             paramLabel = "TOPIC[=NAME]",
                             description =
-                                    "Restore only this topic, its queue groups, and its declared queue with the bindings; may be"
-                                            + " repeated. Under another name, it lists no subjects, has no snapshots and is no declared queue."
+                                    "Restore only this topic, its groups, and its declared queue with the bindings; may be"
+                                            + " repeated. Under another name, it lists no subjects, has no snapshots or consumer groups, and is no declared queue."
                                             + " Default: all topics.")
                     @Nullable
                     List<String> only,

@@ -1,36 +1,29 @@
 package io.holdfast.cli.backup;
 
 import io.holdfast.cli.Output;
-import io.holdfast.cli.backup.Snapshot.Committed;
-import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.declare.ConfigText;
-import io.holdfast.client.ConsumerGroup;
-import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
-import io.holdfast.client.SeekTarget;
 import io.holdfast.client.SettledRetention;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Restores groups with their positions, after the records. The offsets of topics, by their new names, limit the positions. A group that
+ * Restores queue groups with their positions, after the records. The offsets of topics, by their new names, limit the positions. A group that
  * the cluster refuses does not stop the others.
  */
 final class GroupRestore {
@@ -219,75 +212,6 @@ final class GroupRestore {
         return saved.toBuilder().deadLetterTopic(null).build();
     }
 
-    void restoreConsumerGroups(Map<String, List<Long>> ends) {
-        Set<String> present =
-                client.consumerGroups().list().stream().map(ConsumerGroup::name).collect(Collectors.toSet());
-        Map<String, List<Long>> starts = new HashMap<>();
-        for (ConsumerGroupPart group : choice.groups().consumerGroups()) {
-            if (group.name().isEmpty()) { // version 0.1 listed such a group until its next restart
-                Output.error("left out the consumer group without a name: no cluster can store it");
-                continue;
-            }
-            List<String> topics = group.committed().stream()
-                    .map(one -> choice.newName(one.topic()))
-                    .toList();
-            attempt(
-                    "consumer group " + group.name(),
-                    topics,
-                    () -> restore(group, present.contains(group.name()), starts, ends));
-        }
-    }
-
-    /** @param starts first offsets of the topics that were needed so far */
-    private void restore(
-            ConsumerGroupPart group, boolean isPresent, Map<String, List<Long>> starts, Map<String, List<Long>> ends) {
-        if (!isPresent) {
-            client.consumerGroups()
-                    .create(
-                            group.name(),
-                            ConfigText.merge(
-                                    group.settings(),
-                                    ConsumerGroupConfig.builder().build(),
-                                    group.name()));
-        }
-        // A group that was restored before may have been used since.
-        Set<TopicPartition> done = !isPresent
-                ? Set.of()
-                : client.consumerGroups().describe(group.name()).partitions().stream()
-                        .filter(one -> one.committed() != null)
-                        .map(one -> TopicPartition.of(
-                                one.partition().topic(), one.partition().partition()))
-                        .collect(Collectors.toSet());
-        Map<String, List<Committed>> missing = new LinkedHashMap<>();
-        for (Committed one : choice.positions() == null ? List.<Committed>of() : group.committed()) {
-            String topic = choice.newName(one.topic());
-            if (one.partition() < ends.getOrDefault(topic, List.of()).size()
-                    && !done.contains(TopicPartition.of(topic, one.partition()))) {
-                missing.computeIfAbsent(topic, absent -> new ArrayList<>()).add(one);
-            }
-        }
-        // Topic by topic, so that a deleted one does not cost the group its other offsets.
-        missing.forEach((topic, offsets) ->
-                attempt("the offsets in " + topic + " of consumer group " + group.name(), List.of(topic), () -> {
-                    List<Long> first = starts.computeIfAbsent(
-                            topic, name -> client.topics().offsets(name, Position.earliest()));
-                    List<Long> last = ends.getOrDefault(topic, List.of());
-                    client.consumerGroups()
-                            .seek(
-                                    group.name(),
-                                    offsets.stream()
-                                            .map(one -> target(topic, one, first, last))
-                                            .toList());
-                }));
-    }
-
-    private static SeekTarget target(String topic, Committed saved, List<Long> starts, List<Long> ends) {
-        int partition = saved.partition();
-        long offset = Math.max(starts.get(partition), Math.min(saved.offset(), ends.get(partition)));
-        return new SeekTarget(
-                topic, partition, Position.offset(offset), Objects.requireNonNullElse(saved.metadata(), ""));
-    }
-
     /** Gives a topic its settings, unless they would delete records that a failed group needs. A refusal does not stop other topics. */
     void restoreSettings(String topic, TopicConfig config) {
         String what = "the settings of topic " + topic;
@@ -297,8 +221,28 @@ final class GroupRestore {
                         || config.stream() != null)) {
             failures.add(what + ", which would delete records of these groups");
         } else {
-            attempt(what, List.of(), () -> client.topics().update(topic, config));
+            attempt(what, List.of(), () -> {
+                removeSettled(topic, config.stream());
+                client.topics().update(topic, config);
+            });
         }
+    }
+
+    /** A backup can have records that were settled just before its cut. They must not count for the limits, which remove the oldest ones. */
+    private void removeSettled(String topic, @Nullable StreamConfig stream) {
+        if (stream == null || stream.settled() == SettledRetention.KEEP) {
+            return;
+        }
+        StreamConfig unbounded = TopicRestore.unbounded(stream);
+        if (unbounded.equals(client.topics().get(topic).config().stream())) { // else an earlier attempt was further
+            client.topics()
+                    .update(
+                            topic,
+                            config -> config.stream(unbounded.toBuilder()
+                                    .settled(stream.settled())
+                                    .build()));
+        }
+        client.streams().describe(topic); // answers when the leader has removed them
     }
 
     /** @throws IOException if a group or the settings of a topic were not restored */

@@ -116,9 +116,7 @@ final class RestoreRun {
         GroupSnapshotPart.restore(client, choice, groups);
         DeclarationRestore.of(choice).run(client, groups);
         new ProjectRestore(client, choice).run(groups);
-        if (choice.isWhole()) {
-            groups.restoreConsumerGroups(ends);
-        }
+        new ConsumerGroupRestore(client, choice, groups, ends).run();
         List<TopicPart> homes = choice.parts().stream()
                 .filter(topic -> !topics.config(topic).subjects().isEmpty())
                 .toList();

@@ -156,10 +156,9 @@ final class TopicRestore {
                 .build();
     }
 
-    /** Records still displace those of their subjects, and a stream cannot become a work queue later. */
-    private static StreamConfig unbounded(StreamConfig stream) {
+    /** A rollup removes the same records as it did in the original. A stream cannot become a work queue later. */
+    static StreamConfig unbounded(StreamConfig stream) {
         return StreamConfig.builder()
-                .subjectRecordsMax(stream.subjectRecordsMax())
                 .allowRollup(stream.allowRollup())
                 .settled(stream.settled() == SettledRetention.WORK_QUEUE ? stream.settled() : SettledRetention.KEEP)
                 .build();
