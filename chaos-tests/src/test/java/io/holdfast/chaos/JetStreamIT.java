@@ -194,6 +194,66 @@ class JetStreamIT {
         assertThat(restored.messages()).isEqualTo(6);
     }
 
+    /** Its first job waits for a retry. */
+    private JetStreamUser workQueue(String name, String settings) throws Exception {
+        JetStreamUser user = user(site, 1, name).create(settings);
+        user.consumer("c", "");
+        user.publish("a");
+        user.fetch("c", 1).get(0).nakWithDelay(Duration.ofHours(1));
+        return user;
+    }
+
+    /** Replaces the two later jobs, so the stream never has more than three. */
+    private static void workOn(JetStreamUser user) throws Exception {
+        user.work("c", 2);
+        assertThat(user.messages()).isOne();
+        user.publish("aa");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"workqueue", "interest"})
+    void shouldRestoreAWaitingJobAmongFinishedOnes(String retention, @TempDir Path folder) throws Exception {
+        JetStreamUser user = workQueue(retention, "retention:'@',max_msgs_per_subject:3");
+        user.publish("aa");
+        site.run(0, "backup create " + folder);
+        workOn(user);
+        site.run(0, "backup create " + folder);
+
+        other.run(0, "backup restore " + folder + " --topic " + retention);
+
+        assertThat(user(other, 1, retention).messages()).isEqualTo(3);
+        assertThat(user(other, 1, retention).work("c", 3)).containsExactly(1L, 4L, 5L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"planned, max_msgs_per_subject", "forced-subject, max_msgs_per_subject", "forced-all, max_msgs"})
+    void shouldPromoteAWaitingJobAmongFinishedOnes(String name, String limit) throws Exception {
+        JetStreamUser user = workQueue(name, "retention:'workqueue'," + limit + ":3");
+        user.publish("aa");
+        try (var mirror = other.mirror(site, name)) {
+            await(
+                    "the first jobs",
+                    PATIENCE,
+                    () -> other.client().streams().describe(name).endOffset() == 3);
+            workOn(user);
+            await(
+                    "the later jobs",
+                    PATIENCE,
+                    () -> other.client().streams().describe(name).endOffset() == 5);
+        }
+
+        String said =
+                name.equals("planned") ? other.promote(site, name) : other.run(0, "mirror promote --force " + name);
+
+        JetStreamUser copy = user(other, 1, name);
+        assertThat(copy.work("c", (int) copy.messages())).contains(1L, 4L, 5L);
+        said.lines()
+                .filter(line -> line.contains("run: holdfast "))
+                .forEach(line -> other.run(0, line.replaceFirst(".*run: holdfast ", "")));
+        assertThat(other.client().topics().get(name).config().stream())
+                .isEqualTo(site.client().topics().get(name).config().stream());
+    }
+
     private static double appendedAtOther(String topic) {
         return other.cluster().metric(1, "holdfast_topic_appended_records_total{topic=\"" + topic + "\"}");
     }

@@ -45,6 +45,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -480,6 +481,81 @@ class MirrorIT {
 
         assertThat(second.client().queueGroups().get("renewed", "g").config().ephemeral())
                 .isFalse();
+    }
+
+    @Test
+    void shouldFollowQueuesThatEndByThemselves() throws Exception {
+        ExchangeAdmin exchanges = first.client().exchanges();
+        Map<String, Object> expires = Map.of("x-expires", 3_600_000L);
+        for (String queue : List.of("user-again", "user-gone")) {
+            exchanges.declare(QueueDeclaration.of(queue).withArguments(expires));
+            first.send(queue, "old");
+        }
+        try (var mirror = second.mirror(first, "user-*")) {
+            await("both queues", PATIENCE, () -> queuesOfSecond().containsAll(List.of("user-again", "user-gone")));
+        }
+        List.of("user-again", "user-gone").forEach(queue -> exchanges.deleteQueue("/", queue, false, false));
+        exchanges.declare(QueueDeclaration.of("user-again").withArguments(expires));
+        first.send("user-again", "new");
+
+        assertThat(second.promote(first, "--plan user-*")).contains("would delete the mirror user-gone");
+        second.promote(first, "user-*");
+
+        assertThat(second.values("user-again")).containsExactly("new");
+        assertThat(queuesOfSecond()).contains("user-again").doesNotContain("user-gone");
+    }
+
+    private static List<String> queuesOfSecond() {
+        return second.client().exchanges().queues("/").stream()
+                .map(queue -> queue.declaration().name())
+                .toList();
+    }
+
+    @Test
+    void shouldRemoveABindingOfExchangesUnlessItServesOwnQueues() throws Exception {
+        ExchangeAdmin from = first.client().exchanges();
+        ExchangeAdmin to = second.client().exchanges();
+        Binding removed = Binding.toExchange("inbound", "to-partner", "");
+        Binding shared = Binding.toExchange("inbound", "to-both", "");
+        List.of("inbound", "to-partner", "to-both")
+                .forEach(name -> from.declare(Exchange.of(name, Exchange.Type.FANOUT)));
+        from.declare(QueueDeclaration.of("partner"));
+        List<Binding> all = List.of(
+                removed,
+                shared,
+                Binding.toQueue("to-partner", "partner", ""),
+                Binding.toQueue("to-both", "partner", ""));
+        all.forEach(from::bind);
+        try (var mirror = second.mirror(first, "partner")) {
+            await("the bindings", PATIENCE, () -> to.bindings("/").containsAll(all));
+        }
+        to.declare(QueueDeclaration.of("own"));
+        to.bind(Binding.toQueue("to-both", "own", ""));
+        List.of(removed, shared).forEach(from::unbind);
+
+        second.promote(first, "partner");
+
+        assertThat(to.bindings("/")).contains(shared).doesNotContain(removed);
+    }
+
+    @Test
+    void shouldCopyRecordsWhileGroupsComeAndGo() throws Exception {
+        QueueGroupAdmin groups = first.client().queueGroups();
+        first.client().topics().create("restless", 1, 1);
+        first.send("restless", "a");
+        groups.create("restless", "g0", QueueGroupConfig.builder().build());
+        AtomicInteger last = new AtomicInteger();
+
+        try (var mirror = second.mirror(first, "restless")) {
+            await("the record", PATIENCE, () -> {
+                groups.create(
+                        "restless",
+                        "g" + last.incrementAndGet(),
+                        QueueGroupConfig.builder().build());
+                groups.delete("restless", "g" + (last.get() - 1));
+                return second.values("restless").equals(List.of("a"));
+            });
+        }
     }
 
     @Test

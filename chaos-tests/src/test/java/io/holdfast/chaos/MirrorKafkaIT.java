@@ -137,6 +137,24 @@ class MirrorKafkaIT {
     }
 
     @Test
+    void shouldNotPromoteWhatRetentionWouldDeleteHere() throws Exception {
+        create("packed", 1, Map.of("retention.bytes", "100000"));
+        try (var producer = producer(kafka, Map.of("compression.type", "zstd"))) {
+            IntStream.range(0, 300).forEach(i -> producer.send(new ProducerRecord<>("packed", "x".repeat(1_000))));
+        }
+        try (var mirror = site.mirror("--from-kafka " + kafka + " packed")) {
+            await("the records", PATIENCE, () -> site.records("packed").size() == 300);
+        }
+        String promote = "mirror promote packed --quiet-time 1ms --from-kafka " + kafka;
+
+        assertThat(site.run(1, promote + " --plan")).contains("retention.bytes");
+        site.run(1, promote + " --timeout 3s");
+        assertThat(site.records("packed")).hasSize(300);
+
+        site.run(0, promote + " --apply-retention");
+    }
+
+    @Test
     void shouldKeepTheOffsetsOfACompactedTopic() throws Exception {
         create(
                 "stock",

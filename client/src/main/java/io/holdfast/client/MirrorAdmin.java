@@ -10,6 +10,7 @@ import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.client.grpc.ConsumerGroupMessages;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.MirrorMessages;
+import io.holdfast.client.grpc.StreamMessages;
 import io.holdfast.v1.CopyBatchesRequest;
 import io.holdfast.v1.CopyBatchesResponse;
 import io.holdfast.v1.CopyOffsetsRequest;
@@ -70,6 +71,17 @@ public final class MirrorAdmin {
                         Stream.of(), response.getQueueGroupsList().stream().map(QueueGroupCut::getGroup)));
     }
 
+    /** For each partition, the offset before which the limits of age and size delete records after a promotion; -1 if it does not answer. */
+    public List<Long> retainedFrom(String topic) {
+        DescribeMirrorRequest request = DescribeMirrorRequest.newBuilder()
+                .setTopic(topic)
+                .setWithRetention(true)
+                .build();
+        return call(service -> service.describeMirror(request)).getPartitionsList().stream()
+                .map(one -> one.hasError() ? -1 : one.getRetainedFrom())
+                .toList();
+    }
+
     /** Of all consumer groups. */
     public List<BackupCut.Offsets> offsets() {
         return call(service -> service.exportOffsets(ExportOffsetsRequest.getDefaultInstance()))
@@ -93,6 +105,18 @@ public final class MirrorAdmin {
                 .setDefinition(ProjectBackups.parse(TopicDefinition.parser(), source.definition()))
                 .setReplicas(replicas);
         source.queueGroups().forEach(one -> request.addQueueGroups(one.group().name()));
+        call(service -> service.followSource(request.build()));
+    }
+
+    /** Gives the mirror of a stream other settings than its source has. Call it during a promotion, or a running mirror undoes it. */
+    public void configureStream(MirroredTopic mirror, StreamConfig stream) {
+        FollowSourceRequest.Builder request = FollowSourceRequest.newBuilder()
+                .setTopic(mirror.name())
+                .setEpoch(mirror.status().epoch())
+                .setSource(mirror.status().source())
+                .addAllQueueGroups(mirror.status().queueGroups())
+                .setDefinition(ProjectBackups.parse(TopicDefinition.parser(), mirror.definition()));
+        request.getDefinitionBuilder().getConfigBuilder().setStream(StreamMessages.toProto(stream));
         call(service -> service.followSource(request.build()));
     }
 

@@ -193,8 +193,13 @@ public final class TopicAdmin {
 
     /** Deletes the topic and all its records. This cannot be undone. */
     public void delete(String name) {
+        delete(name, 0);
+    }
+
+    /** Like {@link #delete(String)}, but fails if a newer topic has the name. The id 0 stands for any topic. */
+    public void delete(String name, long id) {
         DeleteTopicRequest request =
-                DeleteTopicRequest.newBuilder().setName(name).build();
+                DeleteTopicRequest.newBuilder().setName(name).setTopicId(id).build();
         calls.once(TopicServiceGrpc::newBlockingStub, service -> service.deleteTopic(request));
     }
 

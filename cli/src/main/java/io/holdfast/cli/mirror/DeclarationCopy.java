@@ -1,6 +1,10 @@
 package io.holdfast.cli.mirror;
 
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.declare.Declarations.Name;
 import io.holdfast.client.BackupCut;
@@ -19,17 +23,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Declares the queues of mirrors, with their bindings, and with all exchanges of their namespaces, since any of these can lead to them. It
- * deletes only bindings to these queues. For one round.
+ * deletes only bindings that lead to these queues and to no others. For one round.
  */
 final class DeclarationCopy {
     private final HoldfastClient client;
+    private final Notes notes;
     private final Map<Name, TopicCopy> topics = new HashMap<>();
     private final Map<String, TopicCopy> oneByNamespace = new HashMap<>();
     private final List<DeclaredQueue> wanted = new ArrayList<>();
     private final List<DeclaredQueue> present = new ArrayList<>();
 
-    DeclarationCopy(HoldfastClient client, List<TopicCopy> following) {
+    DeclarationCopy(HoldfastClient client, List<TopicCopy> following, Notes notes) {
         this.client = client;
+        this.notes = notes;
         for (TopicCopy topic : following) {
             Lineage both = Objects.requireNonNull(topic.lineage());
             present.addAll(declared(both.to()));
@@ -72,18 +78,44 @@ final class DeclarationCopy {
                         () -> client.backups().restoreQueue(queue.declaration(), queue.ownsTopic()));
             }
         }
-        for (Binding binding : Sets.symmetricDifference(from.bindings(), to.bindings())) {
-            boolean isToQueue = binding.destinationType() == DestinationType.QUEUE;
-            TopicCopy topic =
-                    isToQueue ? topics.get(Name.destination(binding)) : oneByNamespace.get(binding.namespace());
-            if (from.bindings().contains(binding)) {
-                attempt(topic, "the binding of " + Declarations.text(binding), () -> cluster.bind(binding));
-            } else if (isToQueue && topic != null && isStillReadOnly(topic)) {
-                attempt(
-                        topic,
-                        "the removal of the binding of " + Declarations.text(binding),
-                        () -> cluster.unbind(binding));
-            }
+        for (Binding binding : Sets.difference(from.bindings(), to.bindings())) {
+            attempt(
+                    isToQueue(binding)
+                            ? topics.get(Name.destination(binding))
+                            : oneByNamespace.get(binding.namespace()),
+                    "the binding of " + Declarations.text(binding),
+                    () -> cluster.bind(binding));
+        }
+        Multimap<Name, Binding> bySource = Multimaps.index(Sets.union(from.bindings(), to.bindings()), Name::source);
+        Traverser<Binding> routes =
+                Traverser.forGraph(one -> isToQueue(one) ? List.of() : bySource.get(Name.destination(one)));
+        for (Binding binding : Sets.difference(to.bindings(), from.bindings())) {
+            remove(
+                    binding,
+                    Streams.stream(routes.breadthFirst(binding))
+                            .filter(DeclarationCopy::isToQueue)
+                            .map(Name::destination)
+                            .toList());
+        }
+    }
+
+    private static boolean isToQueue(Binding binding) {
+        return binding.destinationType() == DestinationType.QUEUE;
+    }
+
+    /** @param queues to which this binding leads, which the source lacks */
+    private void remove(Binding binding, List<Name> queues) {
+        List<TopicCopy> mirrors =
+                queues.stream().map(topics::get).filter(Objects::nonNull).toList();
+        if (mirrors.isEmpty()) {
+            return;
+        }
+        String what = "the binding of " + Declarations.text(binding);
+        if (mirrors.size() < queues.size()) {
+            notes.once("the source lacks " + what + ". It stays, because it also leads to queues that are not copied");
+        } else if (mirrors.stream().allMatch(this::isStillReadOnly)) {
+            mirrors.get(0)
+                    .attempt("the removal of " + what, () -> client.exchanges().unbind(binding));
         }
     }
 

@@ -40,10 +40,22 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
                 client.mirrors().demote(topic); // the source may have got records since a planned promotion began
             }
             client.mirrors().beginPromotion(client.mirrors().describe(name).status(), offsets);
+        }
+        ExceededLimits.of(client, topic).ifPresent(limits -> lift(name, limits));
+        if (!isPlan) {
             client.mirrors().finishPromotion(client.mirrors().describe(name).status());
         }
         Output.line((isPlan ? "would promote" : "promoted") + " topic " + name + "; each partition skips " + offsets
                 + " offsets. May be lost: " + loss(progress));
+    }
+
+    private void lift(String name, ExceededLimits limits) {
+        Output.line((isPlan ? "would remove" : "removing") + " limits of stream " + name
+                + ", which could delete waiting records. When its consumers have caught up, run: holdfast topic update "
+                + name + " " + String.join(" ", limits.options()));
+        if (!isPlan) {
+            client.mirrors().configureStream(client.mirrors().describe(name), limits.without());
+        }
     }
 
     private static String loss(MirrorStatus.@Nullable Progress progress) {

@@ -48,8 +48,9 @@ final class ForeignSource implements MirrorSource {
 
     @Override
     public DescribedTopics describe(TopicChoice choice, Notes notes) throws IOException {
+        notes.once("Kafka lists only the topics and groups that this user may describe. Others are not copied");
         DescribedTopics topics = new DescribedTopics();
-        for (ForeignCluster.Log log : cluster.describe(choice::includes)) {
+        for (ForeignCluster.Log log : cluster.describe(name -> isChosen(choice, name, notes))) {
             log.notes().forEach(note -> notes.once("topic " + log.name() + ": " + note));
             if (log.problem().isEmpty()) {
                 topics.found().put(log.name(), topic(log));
@@ -58,6 +59,13 @@ final class ForeignSource implements MirrorSource {
             }
         }
         return topics;
+    }
+
+    private static boolean isChosen(TopicChoice choice, String topic, Notes notes) {
+        if (choice.passesOver(topic)) {
+            notes.once("topic " + topic + " is left out. To copy it, give its whole name");
+        }
+        return choice.includes(topic);
     }
 
     private MirroredTopic topic(ForeignCluster.Log log) {

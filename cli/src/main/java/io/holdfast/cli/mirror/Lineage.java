@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
@@ -18,6 +19,29 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
                 && !former.isEmpty()
                 && !(isFollowing() && to.status().isReadOnly())
                 && (former.equals(to.identity()) || former.equals(to.status().source()));
+    }
+
+    /**
+     * Whether a mirror's source was a topic or queue that ends by itself, and has ended. The mirror of any other topic outlives it, because
+     * its deletion can be a mistake.
+     *
+     * @param sources the topics of the cluster with that id
+     */
+    static boolean hasEnded(MirroredTopic to, String clusterId, DescribedTopics sources) {
+        MirroredTopic from = sources.found().get(to.name());
+        MirrorStatus mirror = to.status();
+        boolean endsByItself = mirror.topic().config().ephemeral()
+                || to.queueGroups().stream()
+                        .map(BackupCut.Queue::declared)
+                        .anyMatch(queue -> queue != null
+                                && queue.ownsTopic()
+                                && (queue.declaration().autoDelete()
+                                        || queue.declaration().arguments().containsKey("x-expires")));
+        return endsByItself
+                && mirror.role() == MirrorStatus.Role.FOLLOWING
+                && mirror.source().startsWith(clusterId + "/")
+                && !sources.failures().containsKey(to.name())
+                && (from == null || !mirror.source().equals(from.identity()));
     }
 
     /** For a successor: the first offset of the target that it has not copied. */

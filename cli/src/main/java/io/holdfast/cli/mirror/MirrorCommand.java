@@ -39,7 +39,7 @@ public final class MirrorCommand extends CommandGroup {
         try (MirrorSource source = from.open();
                 HoldfastClient client = connect.connect()) {
             if (plan) {
-                return new MirrorPlan(client, source, choice).print(false) ? 0 : 1;
+                return new MirrorPlan(client, source, choice, false).print(false) ? 0 : 1;
             }
             Notes notes = new Notes();
             FirstCopy progress = new FirstCopy(notes);
@@ -101,6 +101,11 @@ public final class MirrorCommand extends CommandGroup {
                             description =
                                     "Do not wait until the consumer groups of the source are empty. They can then get records twice.")
                     boolean withMembers,
+            @Option(
+                            names = "--apply-retention",
+                            description =
+                                    "Promote even if the limits of age or size then delete records that Kafka still has.")
+                    boolean appliesRetention,
             @Option(names = "--plan", description = PLAN) boolean plan)
             throws IOException, InterruptedException {
         if (force == from.isGiven()) {
@@ -111,11 +116,16 @@ public final class MirrorCommand extends CommandGroup {
                 MirrorSource source = force ? null : from.open()) {
             if (source == null) {
                 return new ForcedPromotion(client, skip, plan).run(choice) ? 0 : 1;
-            } else if (plan) {
-                return new MirrorPlan(client, source, choice).print(true) ? 0 : 1;
+            }
+            boolean checksRetention = source.client() == null && !appliesRetention;
+            if (plan) {
+                return new MirrorPlan(client, source, choice, checksRetention).print(true) ? 0 : 1;
             } else {
                 try (PlannedPromotion promotion = new PlannedPromotion(
-                        client, source, choice, new PlannedPromotion.Waits(quiet, timeout, !withMembers))) {
+                        client,
+                        source,
+                        choice,
+                        new PlannedPromotion.Waits(quiet, timeout, !withMembers, checksRetention))) {
                     promotion.run();
                 }
             }

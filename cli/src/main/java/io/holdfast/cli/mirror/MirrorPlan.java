@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints what a copy or a planned promotion would do. */
-record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice) {
+record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice, boolean checksRetention) {
     /** Returns whether nothing is in the way. */
     boolean print(boolean promotes) throws IOException {
         Notes notes = new Notes();
@@ -27,6 +27,13 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
         choice.checkMatched(sources.names(), "the source");
         Map<String, String> obstacles = new TreeMap<>(sources.failures());
         obstacles.putAll(targets.failures());
+        String clusterId = source.clusterId();
+        for (MirroredTopic to : targets.found().values()) {
+            if (Lineage.hasEnded(to, clusterId, sources)) {
+                Output.line("would delete the mirror " + to.name() + ", whose source has ended");
+                targets.found().remove(to.name());
+            }
+        }
         for (MirroredTopic from : sources.found().values()) {
             MirroredTopic to = targets.found().get(from.name());
             if (to != null && !to.status().isReadOnly() && new Lineage(from, to).isFollowing()) {
@@ -72,7 +79,7 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
                         Streams.zip(from.partitions().stream(), to.partitions().stream(), PartitionCopy::obstacle))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
-                .orElse("");
+                .orElseGet(() -> checksRetention ? RetentionCheck.obstacle(client, new Lineage(from, to)) : "");
     }
 
     /** The names of the groups that have offsets in these topics. */

@@ -103,7 +103,7 @@ final class MirrorRun implements AutoCloseable {
         choice.unmatched(sources.names()).forEach(pattern -> notes.once("the source has no topic " + pattern + " yet"));
         choose(sources, targets, clusterId);
         Parallel.run(topics.entrySet().stream()
-                .<Parallel.Task>map(one -> () -> step(one.getKey(), one.getValue(), sources, targets))
+                .<Parallel.Task>map(one -> () -> step(one.getKey(), one.getValue(), sources, targets, clusterId))
                 .toList());
         copyGroups(topics.values().stream()
                 .filter(topic -> topic.lineage() != null)
@@ -130,13 +130,17 @@ final class MirrorRun implements AutoCloseable {
         names.forEach(name -> topics.computeIfAbsent(name, absent -> new TopicCopy(client, reader)));
     }
 
-    private void step(String name, TopicCopy topic, DescribedTopics sources, DescribedTopics targets) {
+    private void step(
+            String name, TopicCopy topic, DescribedTopics sources, DescribedTopics targets, String clusterId) {
         MirroredTopic from = sources.found().get(name);
         MirroredTopic to = targets.found().get(name);
         topic.setTarget(to);
         try {
             if (targets.failures().containsKey(name)) {
                 topic.stop("at the target: " + targets.failures().get(name));
+            } else if (to != null && Lineage.hasEnded(to, clusterId, sources)) {
+                topic.setTarget(null);
+                deleteEnded(to, clusterId);
             } else if (from == null) {
                 topic.stop(
                         "at the source: "
@@ -165,11 +169,23 @@ final class MirrorRun implements AutoCloseable {
         }
     }
 
+    /** Asks both sides again. An empty cluster may have replaced the source, or an operator may have promoted the mirror. */
+    private void deleteEnded(MirroredTopic mirror, String clusterId) {
+        HoldfastClient other = source.client();
+        if (other != null
+                && other.cluster().describe().id().equals(clusterId)
+                && client.mirrors().describe(mirror.name()).status().epoch()
+                        == mirror.status().epoch()) {
+            client.topics().delete(mirror.name(), mirror.status().topic().id());
+            notes.say("deleted the mirror " + mirror.name() + ", whose source has ended");
+        }
+    }
+
     private void copyGroups(List<TopicCopy> following) {
         try {
             HoldfastClient other = source.client();
             if (other != null) {
-                new DeclarationCopy(client, following).run(other.exchanges());
+                new DeclarationCopy(client, following, notes).run(other.exchanges());
                 following.forEach(topic -> topic.copyGaps(other));
             }
             source.offsets(notes).forEach(new OffsetCopy(client.mirrors(), following, notes)::run);

@@ -2,6 +2,7 @@ package io.holdfast.cli.mirror;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
@@ -14,6 +15,7 @@ import io.holdfast.client.Topic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,8 +39,9 @@ final class PlannedPromotion implements AutoCloseable {
      * @param quiet how long the ends of the source must stand still
      * @param timeout of each wait
      * @param forMembers whether the consumer groups of the source must be empty
+     * @param forRetention whether the mirrors must pass the {@link RetentionCheck}
      */
-    record Waits(Duration quiet, Duration timeout, boolean forMembers) {}
+    record Waits(Duration quiet, Duration timeout, boolean forMembers, boolean forRetention) {}
 
     /** Empty if nothing is in the way. */
     private interface Obstacle {
@@ -96,9 +99,10 @@ final class PlannedPromotion implements AutoCloseable {
     }
 
     private String first(Function<TopicCopy, String> obstacle) {
-        return run.topics().entrySet().stream()
-                .filter(one -> !obstacle.apply(one.getValue()).isEmpty())
-                .map(one -> "topic " + one.getKey() + ": " + obstacle.apply(one.getValue()))
+        return Maps.transformValues(run.topics(), obstacle::apply).entrySet().stream()
+                .map(Map.Entry::copyOf)
+                .filter(one -> !one.getValue().isEmpty())
+                .map(one -> "topic " + one.getKey() + ": " + one.getValue())
                 .findFirst()
                 .orElse("");
     }
@@ -166,7 +170,14 @@ final class PlannedPromotion implements AutoCloseable {
         }
         return quiet.elapsed().compareTo(waits.quiet) < 0
                 ? "the source must get no records for " + TimeSpans.text(waits.quiet)
-                : members();
+                : membersOrRetention();
+    }
+
+    private String membersOrRetention() throws IOException {
+        String members = members();
+        return members.isEmpty() && waits.forRetention
+                ? first(topic -> RetentionCheck.obstacle(client, Objects.requireNonNull(topic.lineage())))
+                : members;
     }
 
     /** This round has copied the last positions. Nothing fences Kafka, so it may have got records since. */

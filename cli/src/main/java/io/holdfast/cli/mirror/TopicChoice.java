@@ -42,6 +42,11 @@ final class TopicChoice {
                 && withOrigins.stream().noneMatch(topic -> matches(exceptions, topic));
     }
 
+    /** Whether a pattern matches the topic, but it is left out for its name. */
+    boolean passesOver(String topic) {
+        return matches(patterns, topic) && !matches(exceptions, topic) && isExcluded(topic);
+    }
+
     private boolean isExcluded(String topic) {
         return matches(exceptions, topic) || (matches(INTERNAL, topic) && !patterns.contains(topic));
     }

@@ -77,7 +77,7 @@ final class TopicCopy {
         }
     }
 
-    /** After a change of the definition, the rest waits for the next round. */
+    /** After a change of the definition, the rest waits for the next round. It does not wait for groups, which can change in every round. */
     void step(Lineage both, long timeMs) {
         String obstacle = both.obstacle(client);
         if (!obstacle.isEmpty()) {
@@ -87,17 +87,19 @@ final class TopicCopy {
         MirroredTopic from = both.from();
         MirroredTopic to = both.to();
         QueueCopy queues = new QueueCopy(client, from, to);
-        boolean isDefined = Arrays.equals(from.definition(), to.definition())
-                || (Arrays.equals(from.definition(), sentDefinition)
-                        && to.status().topic().version() == sentToVersion);
-        if (!isDefined
+        boolean isSame = Arrays.equals(from.definition(), to.definition());
+        boolean isChanged = !(isSame || Arrays.equals(from.definition(), sentDefinition))
                 || !both.isFollowing()
+                || from.partitions().size() != to.partitions().size();
+        if (isChanged
                 || queues.hasOtherNames()
-                || from.partitions().size() != to.partitions().size()) {
+                || (!isSame && to.status().topic().version() != sentToVersion)) {
             queues.deleteStale();
             client.mirrors().follow(from, to.status().epoch(), 0);
             sentDefinition = from.definition();
             sentToVersion = to.status().topic().version();
+        }
+        if (isChanged) {
             return;
         }
         if (to.status().role() == MirrorStatus.Role.FOLLOWING) {

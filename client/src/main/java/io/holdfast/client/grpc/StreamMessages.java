@@ -6,7 +6,7 @@ import io.holdfast.client.StreamConsumerConfig;
 import java.util.Optional;
 
 /** Converts the settings of streams and their consumers. */
-final class StreamMessages {
+public final class StreamMessages {
     private StreamMessages() {}
 
     static StreamConfig fromProto(io.holdfast.v1.StreamConfig config) {
@@ -27,7 +27,7 @@ final class StreamMessages {
                 Strings.emptyToNull(config.getJetstreamJson()));
     }
 
-    static io.holdfast.v1.StreamConfig toProto(StreamConfig config) {
+    public static io.holdfast.v1.StreamConfig toProto(StreamConfig config) {
         io.holdfast.v1.StreamConfig.Builder proto = io.holdfast.v1.StreamConfig.newBuilder()
                 .setRecordsMax(config.recordsMax())
                 .setBytesMax(config.bytesMax())

@@ -63,7 +63,7 @@ public final class ReplicaStream implements ReplicaComponent {
         return Boolean.TRUE.equals(isStream);
     }
 
-    /** For the next entry; null unless the topic is a stream. A mirror loses its oldest records only when its source does. */
+    /** For the next entry; null unless the topic is a stream. A mirror loses a record only when its source does. */
     public @Nullable StreamRules rules() {
         TopicRow topic = isStream() ? topics.apply(replica.group().group().topicId()) : null;
         if (topic == null || !topic.getConfig().hasStream()) {
@@ -71,7 +71,11 @@ public final class ReplicaStream implements ReplicaComponent {
         }
         StreamConfig.Builder config = topic.getConfig().getStream().toBuilder().clearJetstreamJson();
         if (isReadOnly.test(topic)) {
-            config.clearRecordsMax().clearBytesMax().clearAgeMax().clearFirstOffset();
+            config.clearSubjectRecordsMax()
+                    .clearRecordsMax()
+                    .clearBytesMax()
+                    .clearAgeMax()
+                    .clearFirstOffset();
         }
         return StreamRules.newBuilder()
                 .setVersion(topic.getVersion())

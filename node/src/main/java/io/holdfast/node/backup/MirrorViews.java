@@ -24,6 +24,7 @@ import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.retention.Retention;
 import io.holdfast.v1.ConsumerGroupCut;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.DescribeMirrorRequest;
@@ -73,6 +74,7 @@ final class MirrorViews {
                                                 .setTopicId(partition.topicId())
                                                 .setPartition(partition.partition())
                                                 .addAllQueueGroups(groups)
+                                                .setWithRetention(request.getWithRetention())
                                                 .build())
                                 .exceptionally(failure -> InspectPartitionResponse.newBuilder()
                                         .setPartition(
@@ -130,12 +132,13 @@ final class MirrorViews {
                 .run(
                         context,
                         partition,
-                        () -> cuts.ask(partition, replica -> inspect(replica, request.getQueueGroupsList())),
+                        () -> cuts.ask(partition, replica -> inspect(replica, request)),
                         leader -> MirrorNodeServiceGrpc.newFutureStub(leader).inspectPartition(request));
     }
 
     /** Entries are applied meanwhile, so each offset is read before those that must not be lower. */
-    private InspectPartitionResponse inspect(PartitionReplica replica, List<GroupRow> groups) {
+    private InspectPartitionResponse inspect(PartitionReplica replica, InspectPartitionRequest request) {
+        List<GroupRow> groups = request.getQueueGroupsList();
         InspectPartitionResponse.Builder response = InspectPartitionResponse.newBuilder();
         Map<Long, QueuePositionCut> started = groups.isEmpty() ? Map.of() : replica.ask(QueueTable.TYPE, QueueCuts::of);
         for (GroupRow group : groups) {
@@ -159,6 +162,10 @@ final class MirrorViews {
                 .addAllUnrelayed(PartitionCuts.bounds(replica.relay().unfinished(0, Integer.MAX_VALUE), stable))
                 .setPromotedAt(log.mirror().getPromotedAt())
                 .setMissed(log.mirror().getMissed())
+                .setRetainedFrom(
+                        request.getWithRetention()
+                                ? Retention.retainedFrom(node.state().image(), replica)
+                                : 0)
                 .setLeaderAddress(node.state().apiAddress(node.state().nodeId()));
         return response.build();
     }

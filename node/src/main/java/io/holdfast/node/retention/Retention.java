@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.Projects;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -100,13 +101,30 @@ public final class Retention implements AutoCloseable {
                 || config.getProtectUnsettled()
                 || isHeldByRelay(replica, config.getRetainBytes());
         replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
-        long byAge = config.hasRetainFor()
-                ? replica.log().offsetAt(WallClock.millis() - Projects.retainMs(state.image(), topic))
+        return new Candidate(
+                config,
+                replica,
+                dueByAge(state.image(), topic, replica),
+                dueBySize(config, replica),
+                holders.neededByQueueGroups(replica));
+    }
+
+    /** The records before this offset are beyond the limits of age or size. */
+    public static long retainedFrom(MetadataImage image, PartitionReplica replica) {
+        TopicRow topic = image.topic(replica.group().group().topicId());
+        return topic == null ? 0 : Math.max(dueByAge(image, topic, replica), dueBySize(topic.getConfig(), replica));
+    }
+
+    private static long dueByAge(MetadataImage image, TopicRow topic, PartitionReplica replica) {
+        return topic.getConfig().hasRetainFor()
+                ? replica.log().offsetAt(WallClock.millis() - Projects.retainMs(image, topic))
                 : 0;
-        long bySize = config.getRetainBytes() > 0 && !config.getRejectWhenFull()
+    }
+
+    private static long dueBySize(TopicConfig config, PartitionReplica replica) {
+        return config.getRetainBytes() > 0 && !config.getRejectWhenFull()
                 ? replica.log().offsetKeeping(config.getRetainBytes())
                 : 0;
-        return new Candidate(config, replica, byAge, bySize, holders.neededByQueueGroups(replica));
     }
 
     /** Whether a record beyond the size limit waits for a bound queue that does not take it. */
