@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
   <artifactId>holdfast-parent</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Holdfast</name>
   <description>One topic that is a replicated log, a work queue and pub/sub at once.</description>
@@ -70,7 +70,7 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <!-- Tests run for minutes at most, in which the optimizing compiler takes more from the processors than it gives back. -->
-    <test.jvmArgs>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false -XX:+EnableDynamicAgentLoading</test.jvmArgs>
+    <test.jvmArgs>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false -XX:+EnableDynamicAgentLoading -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvmArgs>
     <!-- A thread that waits for a socket ignores interrupts, so a test that hangs must be left behind. -->
     <test.limits>
       junit.jupiter.execution.timeout.default = 10 m
@@ -79,6 +79,7 @@
     </test.limits>
     <!-- For unit tests. Each needs seconds to start, so only modules whose tests mostly wait have more. -->
     <test.processes>2</test.processes>
+    <test.integration.processes>3</test.integration.processes>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Only the integration tests with this tag run. Empty: all. -->
     <test.groups.integration>smoke</test.groups.integration>
@@ -329,6 +330,8 @@
           <configuration>
             <argLine>${test.jvmArgs}</argLine>
             <forkCount>${test.processes}</forkCount>
+            <!-- Else the order is that of the file system, and the long tests of fixtures may begin last. -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <!-- ConsoleReport prints a line for each class instead. -->
             <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
@@ -341,7 +344,7 @@
           <configuration>
             <argLine>${test.jvmArgs}</argLine>
             <!-- Much of a test over a cluster is waiting. Each cluster has addresses and folders of its own. -->
-            <forkCount>3</forkCount>
+            <forkCount>${test.integration.processes}</forkCount>
             <!-- Else the order is that of the file system, and UpgradeIT, which takes minutes, may begin when the others are done. -->
             <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -519,6 +522,7 @@
       <activation><property><name>env.CI</name><value>true</value></property></activation>
       <properties>
         <errorprone.main>${errorprone.with-nullaway}</errorprone.main>
+        <test.integration.processes>4</test.integration.processes>
         <test.groups.integration></test.groups.integration>
         <test.groups.long>slow</test.groups.long>
       </properties>

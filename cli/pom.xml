@@ -1,12 +1,12 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.2.0</version></parent>
+  <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.3.0</version></parent>
   <artifactId>holdfast-cli</artifactId>
   <name>Holdfast cli</name>
   <description>The holdfast command.</description>
 
-  <properties><test.processes>3</test.processes></properties>
+  <properties><test.processes>4</test.processes></properties>
 
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>

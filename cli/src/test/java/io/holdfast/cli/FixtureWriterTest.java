@@ -96,6 +96,39 @@ class FixtureWriterTest {
         }
     }
 
+    /** Several features in one node. Only the jars of a release write this one: the others can be from any commit of their level. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void writeReleased(String engine) throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(
+                folder.resolve("released"), 1, List.of("partitions:", "  engine: " + engine));
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092"));
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level < 3) {
+                    return;
+                }
+                StoredRelease release = new StoredRelease(new StoredState(level, client, node.host() + ":9092"));
+                release.writeFirst();
+                node.stop(PATIENCE);
+                cluster.start(PATIENCE);
+                release.writeSecond();
+                Path fixtures = Path.of("src/test/resources/level-" + level);
+                if (engine.equals("ratis")) {
+                    zip(backUp(node), fixtures.resolve("released-backup.zip"));
+                }
+                node.kill();
+                zip(node.dataDirectory(), fixtures.resolve(engine + "-released.zip"));
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     @Test
     void writeStreams() throws Exception {
         writeTopics("streams", (client, topic) -> new StoredStreams(client).write(topic));

@@ -423,6 +423,28 @@ class FixturesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldOpenWhatTheReleaseOfLevel3HasWritten(String engine) throws Exception {
+        try (Node node = OneNode.start(unzip(3, engine + "-released"), host, KAFKA, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredState state = new StoredState(3, client, host + ":9092");
+            new StoredRelease(state).assertKept(age());
+            state.assertLeasesAndUsers();
+        }
+    }
+
+    @Test
+    void shouldRestoreWhatTheReleaseOfLevel3HasWritten() throws Exception {
+        Path backup = unzip(3, "released-backup");
+
+        try (Node node = OneNode.start(folder.resolve("data"), host, KAFKA);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+            new StoredRelease(new StoredState(3, client, host + ":9092")).assertKept(age());
+        }
+    }
+
     @Test
     void shouldOpenARecoveredPartition() throws Exception {
         try (Node node = OneNode.start(unzip(3, "ratis-recovery"), host, "partitions.engine=ratis");

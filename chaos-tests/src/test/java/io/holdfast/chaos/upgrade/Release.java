@@ -1,20 +1,25 @@
 package io.holdfast.chaos.upgrade;
 
+import io.holdfast.chaos.NodeArchive;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A released version, built from git once. The property {@code holdfast.released.LEVEL} can name a folder that has its jars already.
+ * A released version, built from git once into the user's cache, which all checkouts share.
+ * The property {@code holdfast.released.LEVEL} can name a folder that has its jars already.
  *
  * @param level the highest feature level that the version supports
  */
 record Release(int level, Path jars) {
     /** The commit of each released feature level, from level 1 on. */
-    private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd");
+    private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd", "7f572315");
 
     static int latestLevel() {
         return COMMITS.size();
@@ -26,29 +31,42 @@ record Release(int level, Path jars) {
         if (!given.isEmpty()) {
             return new Release(level, Path.of(given));
         }
-        Path source =
-                Files.createDirectories(Path.of("target", "released-" + commit).toAbsolutePath());
-        Path jars = source.resolve("target/launcher/cli");
-        if (!Files.exists(jars.resolve("built"))) {
-            Path log = source.resolve("build.log");
-            Process build = new ProcessBuilder(
-                            "sh",
-                            "-c",
-                            "git archive \"$1\" | tar -x -C \"$2\" && cd \"$2\""
-                                    + " && ./mvnw -q \"-Dlauncher=$3\" -pl cli -am process-classes && touch \"$3/built\"",
-                            "sh",
-                            commit,
-                            source.toString(),
-                            jars.toString())
-                    .directory(new File(".."))
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            if (build.waitFor() != 0) {
-                throw new IOException("cannot build commit " + commit + ": " + Files.readString(log));
+        Path cache =
+                Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"));
+        Path jars = Files.createDirectories(
+                cache.resolve("holdfast/released-" + commit).toAbsolutePath());
+        try (FileChannel lock =
+                        FileChannel.open(jars.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileLock held = lock.lock()) {
+            if (!Files.exists(jars.resolve("built"))) {
+                compile(commit, jars);
             }
         }
         return new Release(level, jars);
+    }
+
+    private static void compile(String commit, Path jars) throws IOException, InterruptedException {
+        Path source =
+                Files.createDirectories(Path.of("target", "released-" + commit).toAbsolutePath());
+        Path log = source.resolve("build.log");
+        Process build = new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        "git archive \"$1\" | tar -x -C \"$2\" && cd \"$2\""
+                                + " && MAVEN_OPTS=-XX:TieredStopAtLevel=4" // earlier releases turn the optimizing
+                                                                           // compiler off
+                                + " ./mvnw -q \"-Dlauncher=$3\" -pl cli -am process-classes && touch \"$3/built\"",
+                        "sh",
+                        commit,
+                        source.toString(),
+                        jars.toString())
+                .directory(new File(".."))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        if (build.waitFor() != 0) {
+            throw new IOException("cannot build commit " + commit + ": " + Files.readString(log));
+        }
     }
 
     String classPath() {
@@ -59,13 +77,12 @@ record Release(int level, Path jars) {
     Process start(Path output, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
                 "-Dlogback.configurationFile=holdfast-logback.xml",
                 "-Dholdfast.log=ERROR",
                 "-cp",
                 classPath(),
                 "io.holdfast.cli.Main"));
+        command.addAll(1, NodeArchive.SHORT_RUN);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectOutput(output.toFile())

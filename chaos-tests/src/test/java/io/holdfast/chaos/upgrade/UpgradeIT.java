@@ -84,6 +84,12 @@ class UpgradeIT {
         upgradeUnderLoad(Release.build(Release.latestLevel()), "ratis", false);
     }
 
+    /** Begins at the latest release with a lower level, so that there always is a level to raise. */
+    @Test
+    void shouldLoseNothingOnTheSharedEngineAndRaiseTheLevel() throws Exception {
+        upgradeUnderLoad(Release.build(FeatureLevel.KNOWN - 1), "shared", false);
+    }
+
     @ParameterizedTest
     @MethodSource("allUpgrades")
     @Tag("slow")
@@ -96,7 +102,7 @@ class UpgradeIT {
                 folder,
                 3,
                 List.of("partitions:", "  engine: " + engine),
-                List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:+UseSerialGC"),
+                NodeArchive.SHORT_RUN,
                 release.classPath(),
                 0);
         cluster = environment.cluster();
@@ -123,7 +129,9 @@ class UpgradeIT {
                 assertOnEachNode("numbers", load.finish());
                 assertOnEachNode("steps", steps);
             }
-            assertRefusesTheReleasedVersion(release);
+            if (release.level() < FeatureLevel.KNOWN) {
+                assertRefusesTheReleasedVersion(release);
+            }
         } finally {
             if (client != null) {
                 client.close();
@@ -151,7 +159,9 @@ class UpgradeIT {
     private void upgradeAndReturn(Release release) throws Exception {
         install(NodeArchive.jars());
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(release.level());
-        assertRefusesLevel3();
+        if (release.level() < 3) {
+            assertRefusesLevel3();
+        }
         if (release.level() == 1) {
             assertRefusesLevel2();
         } else {
@@ -230,7 +240,7 @@ class UpgradeIT {
 
     /** Gives one node after the other this version. */
     private void install(String classPath) throws Exception {
-        cluster.setClassPath(classPath);
+        choose(classPath);
         for (LocalNode node : cluster.nodes()) {
             awaitLoad();
             node.stop(PATIENCE);
@@ -238,6 +248,16 @@ class UpgradeIT {
             node.awaitReady(PATIENCE);
         }
         awaitLoad();
+    }
+
+    /** For the nodes that start from now on. The archive of classes fits only the present version. */
+    private void choose(String classPath) throws IOException {
+        List<String> options = new ArrayList<>(NodeArchive.SHORT_RUN);
+        if (classPath.equals(NodeArchive.jars())) {
+            options.addAll(NodeArchive.options());
+        }
+        cluster.setClassPath(classPath);
+        cluster.setMoreJvmOptions(options);
     }
 
     private void awaitLoad() throws Exception {
@@ -298,7 +318,7 @@ class UpgradeIT {
                 () -> Files.exists(node.dataDirectory().resolve("format-2-level-" + FeatureLevel.KNOWN)));
         node.kill(); // so that the node has entries of the new level to replay
         Map<Path, HashCode> before = hashes(node.dataDirectory());
-        cluster.setClassPath(release.classPath());
+        choose(release.classPath());
         node.start();
 
         RunningCluster.await("the released node to stop", PATIENCE, () -> !node.isRunning());
@@ -310,7 +330,7 @@ class UpgradeIT {
                                 : List.of("install a newer version", "are at feature level " + FeatureLevel.KNOWN));
         assertThat(hashes(node.dataDirectory())).isEqualTo(before);
 
-        cluster.setClassPath(NodeArchive.jars());
+        choose(NodeArchive.jars());
         node.start();
         node.awaitReady(PATIENCE);
         assertOnEachNode("steps", steps);
