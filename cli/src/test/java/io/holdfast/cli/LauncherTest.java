@@ -28,7 +28,7 @@ class LauncherTest {
         Files.createDirectories(java.getParent());
         Files.writeString(java, """
                 #!/bin/sh
-                if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"' >&2; exit; fi
+                if [ "$1" = -version ]; then echo 'openjdk version "'"${MAJOR:-17}"'.0.1"' >&2; exit; fi
                 case $* in *PrintFlagsFinal*) echo "   size_t MaxHeapSize   = $((MIB * 262144))   {product}"; exit ;; esac
                 for argument; do echo "$argument"; done >"$SEEN/arguments"
                 for n in 0 1 2; do cp -P /proc/$$/fd/$n "$SEEN/$n"; done
@@ -67,6 +67,15 @@ class LauncherTest {
 
         assertThat(Files.readAllLines(seen.resolve("arguments")).contains("-XX:TieredStopAtLevel=1"))
                 .isEqualTo(!optimizes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, false", "26, true"})
+    void shouldAllowChangesOfFinalFieldsWhereJavaHasThatOption(String major, boolean hasOption) throws Exception {
+        Path seen = launch("dev", Map.of("MAJOR", major));
+
+        assertThat(Files.readAllLines(seen.resolve("arguments")).contains("--enable-final-field-mutation=ALL-UNNAMED"))
+                .isEqualTo(hasOption);
     }
 
     @Test
