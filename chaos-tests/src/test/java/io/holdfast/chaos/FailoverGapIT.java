@@ -18,24 +18,27 @@ import org.junit.jupiter.api.Timeout;
 class FailoverGapIT {
     private static final Duration PATIENCE = TestCluster.PATIENCE;
 
+    /** No timeout ends during this test, so only followers that notice the dead process can elect a leader. */
     @Test
-    void shouldGoOnAfterALeadersDeath() throws Exception {
-        assertThat(measure(1)).hasSize(1);
+    void shouldGoOnLongBeforeTheElectionTimeout() throws Exception {
+        List<String> patient = List.of("raft:", "  election-timeout-min: 10m", "  election-timeout-max: 20m");
+
+        assertThat(measure(1, patient).get(0)).isLessThan(Duration.ofMinutes(1).toMillis());
     }
 
     @Test
     @Tag("slow")
     @Timeout(value = 30, unit = TimeUnit.MINUTES) // each kill is followed by the start of a node
     void shouldGoOnWithinASecondOfALeadersDeath() throws Exception {
-        List<Double> gaps = measure(20);
+        List<Double> gaps = measure(20, List.of());
         assertThat(gaps.get(gaps.size() / 2)).as("median of %s", gaps).isLessThan(1_000);
         assertThat(gaps.get(gaps.size() - 1)).as("worst of %s", gaps).isLessThan(2_000);
     }
 
     /** Gaps between acknowledgements around kills of the leader, in milliseconds, sorted. */
-    private static List<Double> measure(int kills) throws Exception {
+    private static List<Double> measure(int kills, List<String> settings) throws Exception {
         List<Double> gaps = new ArrayList<>();
-        try (TestCluster cluster = TestCluster.start(3, List.of());
+        try (TestCluster cluster = TestCluster.start(3, settings);
                 HoldfastClient client = cluster.connect()) {
             client.topics().create("gap", 1, 3);
             try (KeyedLoad load = new KeyedLoad(client, "gap", 1, 100, 100)) {
