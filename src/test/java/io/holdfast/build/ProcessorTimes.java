@@ -49,10 +49,12 @@ public final class ProcessorTimes implements TestExecutionListener {
 
     /** The number has a fixed width, so that the lines sort as text. */
     private static void report(Class<?> type, double seconds) {
-        String line = String.format(Locale.ROOT, "%7.1f s of processor time in %s%n", seconds, type.getName());
+        String engine = System.getenv("HOLDFAST_PARTITIONS_ENGINE");
+        String run = type.getName() + (engine == null ? "" : "-" + engine);
+        String line = String.format(Locale.ROOT, "%7.1f s of processor time in %s%n", seconds, run);
         System.out.print(line);
         try {
-            Files.writeString(Files.createDirectories(FOLDER).resolve(type.getName()), line);
+            Files.writeString(Files.createDirectories(FOLDER).resolve(run), line);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

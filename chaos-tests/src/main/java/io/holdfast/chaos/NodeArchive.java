@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class NodeArchive {
     /**
      * JVM options of a process that runs only for seconds. The optimizing compiler and a concurrent collector would take more time than they
-     * save. The simple compiler begins early, because it costs less than the interpreter.
+     * save. The simple compiler begins early, because it costs less than the interpreter. Classes that no archive has load faster without
+     * verification.
      */
     public static final List<String> SHORT_RUN = List.of(
             "-XX:TieredStopAtLevel=1",
             "-XX:CompileThresholdScaling=0.4",
             "-XX:ReservedCodeCacheSize=128m",
             "-XX:MetaspaceSize=256m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
             "-XX:-UseG1GC",
             "-XX:+UseSerialGC",
             "-Dio.netty.jfr.enabled=false");
@@ -135,6 +138,7 @@ public final class NodeArchive {
         command.addAll(SHORT_RUN);
         command.addAll(List.of(
                 "-Xmx512m",
+                "-XX:+BytecodeVerificationRemote", // else a JVM that verifies would refuse the archive
                 "-XX:ArchiveClassesAtExit=" + archive,
                 "-Dlogback.configurationFile=holdfast-logback.xml",
                 "-cp",

@@ -83,7 +83,8 @@ final class DocumentedShell implements AutoCloseable {
     void install(String command, String javaArguments) throws IOException {
         Path script = Files.writeString(
                 folder.resolve(command),
-                "#!/bin/sh\nexec \"$JAVA\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + javaArguments + " \"$@\"\n");
+                "#!/bin/sh\nexec \"$JAVA\" " + String.join(" ", NodeArchive.SHORT_RUN) + " " + javaArguments
+                        + " \"$@\"\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
     }
 

@@ -1,26 +1,20 @@
 package io.holdfast.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code long-tests.sh} in a repository in which stubs take the place of the suites, Maven and Holdfast. */
-class LongTestsScriptTest {
+class LongTestsScriptTest extends ScriptFolder {
     private static final String SCRIPT = "chaos-tests/long-tests.sh";
     private static final String NATS = "chaos-tests/compat/nats/suite.sh";
     private static final String KAFKA = "chaos-tests/compat/kafka/suite.sh";
     private static final String COMMIT =
             "git -c user.name=test -c user.email=test@example.com commit --allow-empty -m next";
-
-    @TempDir
-    Path root;
 
     @BeforeEach
     void createRepository() throws Exception {
@@ -101,29 +95,7 @@ class LongTestsScriptTest {
                 .containsExactly("shared kill", "shared pause", "shared power", "shared kill", "shared power");
     }
 
-    private void stub(String name, String commands) throws IOException {
-        Path file = root.resolve(name);
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, "#!/bin/sh\n" + commands + "\n");
-        assertThat(file.toFile().setExecutable(true)).isTrue();
-    }
-
-    private List<String> calls() throws IOException {
-        return Files.readAllLines(root.resolve("calls"));
-    }
-
     private String run(int exitCode, String steps) throws Exception {
         return shell(exitCode, SCRIPT + " run " + steps);
-    }
-
-    /** Returns the output, without the padding of the table. */
-    private String shell(int exitCode, String command) throws Exception {
-        ProcessBuilder builder =
-                new ProcessBuilder("sh", "-c", command).directory(root.toFile()).redirectErrorStream(true);
-        builder.environment().keySet().retainAll(List.of("PATH")); // no settings of git
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as("exit code after %s", output).isEqualTo(exitCode);
-        return output.replaceAll(" +", " ");
     }
 }

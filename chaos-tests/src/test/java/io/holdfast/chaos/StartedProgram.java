@@ -43,6 +43,7 @@ record StartedProgram(Process process, Path outputFile) implements AutoCloseable
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 built.resolve("classes") + File.pathSeparator + built.resolve("lib") + "/*"));
+        command.addAll(1, NodeArchive.SHORT_RUN);
         command.addAll(List.of(classAndArguments));
         return command;
     }
