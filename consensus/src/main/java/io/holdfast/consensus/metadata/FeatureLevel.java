@@ -22,13 +22,16 @@ import java.util.Map;
  */
 public final class FeatureLevel {
     /** The highest level that this version supports. */
-    public static final int KNOWN = 3;
+    public static final int KNOWN = 4;
 
     /** The level of all fields that are marked {@code feature_level = 2}, and of the behaviour that depends on them. */
     public static final int SECOND = 2;
 
     /** The level of all fields that are marked {@code feature_level = 3}, and of the behaviour that depends on them. */
     public static final int THIRD = 3;
+
+    /** The level of all fields that are marked {@code feature_level = 4}, and of the behaviour that depends on them. */
+    public static final int FOURTH = 4;
 
     /** The level that transactions need. */
     public static final int TRANSACTIONS = SECOND;
