@@ -66,7 +66,7 @@ public final class QueueGroupOperations {
     private final GroupSeeks seeks;
     private final ParkedRecords parked;
     private final PeekedPages peeked;
-    private final RecordHolders holders;
+    private final LeaseHolders holders;
     private final GroupPurges purges;
     private final Redrive redrive;
     private final KeptLetters keptLetters;
@@ -86,7 +86,7 @@ public final class QueueGroupOperations {
         this.seeks = new GroupSeeks(state, local, forwarder);
         this.parked = new ParkedRecords(state, local, forwarder);
         this.peeked = new PeekedPages(state, local, forwarder);
-        this.holders = new RecordHolders(node);
+        this.holders = new LeaseHolders(node);
         this.purges = new GroupPurges(state, local, forwarder);
     }
 

@@ -24,11 +24,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds the consumer that has a record which is leased to a node's feed. Any thread; does not block. */
-final class RecordHolders {
+final class LeaseHolders {
     private final AccessControl access;
     private final ClusterClients clients;
 
-    RecordHolders(NodeContext node) {
+    LeaseHolders(NodeContext node) {
         this.access = node.access();
         this.clients = new ClusterClients(node);
     }
