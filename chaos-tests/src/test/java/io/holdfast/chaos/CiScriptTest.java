@@ -18,8 +18,8 @@ class CiScriptTest extends ScriptFolder {
         for (String name : List.of("install", "lint", "new-files")) {
             stub(".ci/" + name, "true");
         }
-        stub("m/src/test/java/NsqIT.java", "@Test");
-        stub("m/src/test/java/MqttIT.java", "@Tag(\"both-engines\")\n@Test");
+        stub("m/src/test/java/NsqIT.java", "@Test void should() {}");
+        stub("m/src/test/java/MqttIT.java", "@Tag(\"both-engines\")\n@Test void should() {}");
         stub("mvnw", """
     for run in failsafe/NsqIT failsafe/MqttIT $SHARED; do
       grep -q ${run#*/} target/ci/$(.ci/tree-id)/excluded.txt && continue
