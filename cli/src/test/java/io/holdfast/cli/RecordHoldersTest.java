@@ -15,6 +15,7 @@ import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.client.SettledRetention;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.node.Node;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who keeps records from deletion, and how an operator finds out. */
 @Tag("ci")
@@ -79,33 +82,62 @@ class RecordHoldersTest {
         send("jobs", "a", "b", "c");
         client.consumerGroups().create("audit", ConsumerGroupConfig.builder().build());
         client.consumerGroups().seek("audit", List.of(new SeekTarget("jobs", 0, Position.offset(2))));
-        awaitHolder("a queue group", 0);
+        awaitHolder("jobs", "a queue group", 0);
 
         client.snapshots().create("before", "jobs", "workers");
         run("consume jobs --queue workers --follow -n 3");
-        awaitHolder("a snapshot", 0);
+        awaitHolder("jobs", "a snapshot", 0);
 
         client.snapshots().delete("before");
-        awaitHolder("a consumer group", 2);
+        awaitHolder("jobs", "a consumer group", 2);
 
         client.consumerGroups().delete("audit");
-        while (logStart() < 3) {
+        while (logStart("jobs") < 3) {
             Thread.sleep(100);
         }
         assertThat(run("topic describe jobs")).doesNotContain("kept for");
     }
 
-    private static void awaitHolder(String holder, long offset) throws InterruptedException {
-        while (logStart() < offset
-                || !run("topic describe jobs")
+    @ParameterizedTest
+    @EnumSource(names = {"WORK_QUEUE", "INTEREST"})
+    void shouldKeepTheFinishedRecordsOfAStreamForASnapshot(SettledRetention settled) throws InterruptedException {
+        String name = "stream-" + settled.ordinal();
+        StreamConfig stream = StreamConfig.builder().settled(settled).build();
+        client.topics()
+                .create(
+                        name,
+                        TopicConfig.builder().subjects(name + ".>").stream(stream)
+                                .build());
+        client.queueGroups().create(name, "workers", QueueGroupConfig.builder().build());
+        String consume = "consume " + name + " --queue workers --follow -n ";
+        send(name, "a");
+        run(consume + 1);
+        send(name, "b", "c");
+        client.snapshots().create(name, name, "workers");
+        send(name, "d");
+        run(consume + 3);
+
+        // The stream removes what is due before it describes itself.
+        assertThat(client.streams().describe(name).records()).isEqualTo(3);
+        awaitHolder(name, "a snapshot", 1);
+        client.snapshots().seek(name, "workers");
+        assertThat(run(consume + 3).lines()).containsExactly("b", "c", "d");
+
+        client.snapshots().delete(name);
+        assertThat(client.streams().describe(name).records()).isZero();
+    }
+
+    private static void awaitHolder(String topic, String holder, long offset) throws InterruptedException {
+        while (logStart(topic) < offset
+                || !run("topic describe " + topic)
                         .contains("partition 0: the records from offset " + offset + " on are kept for " + holder)) {
             Thread.sleep(200);
         }
-        assertThat(logStart()).isEqualTo(offset);
+        assertThat(logStart(topic)).isEqualTo(offset);
     }
 
-    private static long logStart() {
-        return client.topics().offsets("jobs", Position.earliest()).get(0);
+    private static long logStart(String topic) {
+        return client.topics().offsets(topic, Position.earliest()).get(0);
     }
 
     private static String run(String line) {

@@ -10,6 +10,8 @@ public enum Cause {
     SETTLED,
     /** Later records have their keys. */
     COMPACTION,
+    /** The queue groups of their stream have finished them. They stay in the log until {@link #STREAM} applies. */
+    STREAM_SETTLED,
     /** Their stream has removed them, so its consumers no longer see them. */
     STREAM,
     /** A client asks for it. */

@@ -34,23 +34,24 @@ public enum Holder {
                 switch (cause) {
                     case AGE, SIZE -> protects;
                     case SETTLED, COMPACTION -> true;
-                    case STREAM, TRIM, SOURCE -> false;
+                    case STREAM_SETTLED, STREAM, TRIM, SOURCE -> false;
                 };
             case CONSUMER_GROUP ->
                 switch (cause) {
                     case AGE, SIZE -> protects;
                     case SETTLED -> true;
-                    case COMPACTION, STREAM, TRIM, SOURCE -> false;
+                    case COMPACTION, STREAM_SETTLED, STREAM, TRIM, SOURCE -> false;
                 };
             case SNAPSHOT ->
                 switch (cause) {
-                    case AGE, SETTLED -> true;
+                    case AGE, SETTLED, STREAM_SETTLED -> true;
                     case SIZE -> protects;
                     case COMPACTION, STREAM, TRIM, SOURCE -> false;
                 };
             case BOUND_QUEUE ->
                 switch (cause) {
                     case AGE, SIZE, SETTLED, COMPACTION, STREAM, TRIM -> true;
+                    case STREAM_SETTLED -> false;
                     case SOURCE -> false; // the source has relayed them
                 };
             case SESSION ->
@@ -62,12 +63,13 @@ public enum Holder {
                     case SIZE -> protects || isFallback;
                     case SETTLED -> true;
                     case STREAM -> StreamGroups.deletesSettled(topic);
-                    case COMPACTION, TRIM, SOURCE -> false;
+                    case COMPACTION, STREAM_SETTLED, TRIM, SOURCE -> false;
                 };
             case BACKUP ->
                 switch (cause) {
                     case AGE, SIZE, SETTLED, STREAM -> !isDiskFull;
                     case COMPACTION, TRIM, SOURCE -> true;
+                    case STREAM_SETTLED -> false;
                 };
         };
     }

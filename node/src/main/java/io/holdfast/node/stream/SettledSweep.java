@@ -21,6 +21,7 @@ final class SettledSweep {
     private List<Group> groups = List.of();
     private List<GroupRow> rows = List.of();
     private long end;
+    private long stop;
 
     private record Group(StreamFilter filter, RangeSet<Long> finished) {}
 
@@ -47,8 +48,17 @@ final class SettledSweep {
         rows = current;
     }
 
+    /** Leaves the records from this offset on for later. */
+    void stopAt(long offset) {
+        stop = offset;
+    }
+
     boolean isDone() {
-        return unexamined.isEmpty();
+        return due().isEmpty();
+    }
+
+    private RangeSet<Long> due() {
+        return unexamined.subRangeSet(Range.lessThan(stop));
     }
 
     /**
@@ -60,7 +70,7 @@ final class SettledSweep {
         return replica.stream().search(search -> {
             LongStream.Builder settled = LongStream.builder();
             for (int left = StreamSearch.STEP_RECORDS; left > 0 && !isDone(); ) {
-                Range<Long> range = unexamined.asRanges().iterator().next();
+                Range<Long> range = due().asRanges().iterator().next();
                 StreamSearch.Step step = search.find(
                         StreamFilter.ALL,
                         range.lowerEndpoint(),

@@ -80,6 +80,8 @@ final class StreamLeader {
         sweep = null;
         current.update(
                 List.copyOf(node.state().image().groupsUsing(replica.group().group())), end);
+        // Asked after the groups, because a later snapshot cannot need what they had finished.
+        current.stopAt(resources.holders.deletableUntil(replica, Cause.STREAM_SETTLED, end));
         return removeSettled(current).thenRun(() -> sweep = current);
     }
 
