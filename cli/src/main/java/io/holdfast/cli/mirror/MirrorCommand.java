@@ -68,6 +68,31 @@ public final class MirrorCommand extends CommandGroup {
     }
 
     @Command(
+            description = {
+                "Compares topics with their source: records, settings, the positions of groups, declared queues, scheduled records and snapshots; with '*' also MQTT's sessions and retained messages. It changes nothing. The source can be in use, and the topics can be promoted.",
+                "",
+                "Exit code 1 if there are differences. It prints the first 100."
+            })
+    int verify(
+            @Mixin ConnectOptions connect,
+            @Mixin SourceOptions from,
+            @Mixin TopicChoice choice,
+            @Option(
+                            names = "--wait",
+                            paramLabel = "TIME",
+                            defaultValue = "1m",
+                            converter = TimeSpans.class,
+                            description =
+                                    "How long a mirror may take to reach what its source has now. Default: ${DEFAULT-VALUE}.")
+                    Duration wait)
+            throws IOException, InterruptedException {
+        try (MirrorSource source = from.open();
+                HoldfastClient client = connect.connect()) {
+            return new Verification(new Sides(client, source, choice, new Notes()), wait).run() ? 0 : 1;
+        }
+    }
+
+    @Command(
             description =
                     "Lets mirrors take records. It demotes a source that is Holdfast, and waits for the producers of Kafka to stop. It then copies the rest, so nothing is lost. If it is interrupted, run it again.")
     int promote(

@@ -191,6 +191,10 @@ final class PlannedPromotion implements AutoCloseable {
                 throw new IOException("stop the producers, and run the command again: topic "
                         + both.to().name() + " has got records at the source, so the topics stay mirrors");
             }
+            String difference = new TopicComparison(both.from(), both.to()).firstOtherExtent(client, source);
+            if (!difference.isEmpty()) {
+                return difference + ". " + SourceCheck.COPY_AGAIN;
+            }
         }
         return "";
     }

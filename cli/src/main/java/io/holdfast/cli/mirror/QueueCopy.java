@@ -79,7 +79,7 @@ record QueueCopy(HoldfastClient client, MirroredTopic from, MirroredTopic to) {
         }
     }
 
-    private static boolean isSame(BackupCut.QueuePosition source, BackupCut.QueuePosition target) {
+    static boolean isSame(BackupCut.QueuePosition source, BackupCut.QueuePosition target) {
         return source.floor() == target.floor()
                 && (source.deadLetterState().length == 0
                         || Arrays.equals(source.deadLetterState(), target.deadLetterState()))
