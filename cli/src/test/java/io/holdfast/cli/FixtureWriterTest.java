@@ -224,6 +224,30 @@ class FixtureWriterTest {
         }
     }
 
+    @Test
+    void writeCopies() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("copies"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_MQTT_PORT", String.valueOf(MqttWire.PORT)));
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level >= 4) {
+                    new StoredCopies(client, node.host()).write("checkpoint");
+                    node.stop(PATIENCE);
+                    cluster.start(PATIENCE);
+                    new StoredCopies(client, node.host()).write("log");
+                    node.kill();
+                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-copies.zip"));
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     /** Sessions and retained messages in a checkpoint and in the log after it, and their backup. */
     @Test
     void writeSessions() throws Exception {

@@ -186,6 +186,15 @@ class FixturesTest {
         }
     }
 
+    @Test
+    void shouldOpenWhatAMirrorHasCopiedBesidesRecords() throws Exception {
+        try (Node node = OneNode.start(unzip(4, "ratis-copies"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredCopies(client, host).assertKept("checkpoint");
+            new StoredCopies(client, host).assertKept("log");
+        }
+    }
+
     private void openAndRestore(String name, BiConsumer<HoldfastClient, String> check) throws Exception {
         List<String> topics = List.of("checkpoint", "log");
         try (Node node = OneNode.start(unzip(3, "ratis-" + name), host, "partitions.engine=ratis");

@@ -325,7 +325,12 @@ public final class BackupAdmin {
 
     /** @param formerTopicIds of the restored topics. A session loses its positions in an earlier topic of the same name */
     public int restoreSessions(List<byte[]> sessions, List<Long> formerTopicIds) {
+        return restoreSessions(sessions, formerTopicIds, false);
+    }
+
+    int restoreSessions(List<byte[]> sessions, List<Long> formerTopicIds, boolean replaces) {
         RestoreSessionsRequest request = RestoreSessionsRequest.newBuilder()
+                .setReplace(replaces)
                 .addAllSessions(decode(sessions, ExportedSession.parser()))
                 .addAllFormerTopicIds(formerTopicIds)
                 .build();
@@ -351,7 +356,12 @@ public final class BackupAdmin {
      * @return how many were added
      */
     public int restoreRetained(List<byte[]> messages) {
+        return restoreRetained(messages, false);
+    }
+
+    int restoreRetained(List<byte[]> messages, boolean replaces) {
         RestoreRetainedRequest request = RestoreRetainedRequest.newBuilder()
+                .setReplace(replaces)
                 .addAllMessages(decode(messages, io.holdfast.v1.RetainedMessage.parser()))
                 .build();
         return calls.repeat(RetainedServiceGrpc::newBlockingStub, service -> service.restoreRetained(request))

@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Iterables;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -11,10 +12,14 @@ import io.holdfast.client.grpc.ConsumerGroupMessages;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.MirrorMessages;
 import io.holdfast.client.grpc.StreamMessages;
+import io.holdfast.record.Compression;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.CopyBatchesRequest;
 import io.holdfast.v1.CopyBatchesResponse;
 import io.holdfast.v1.CopyOffsetsRequest;
 import io.holdfast.v1.CopyQueuePositionRequest;
+import io.holdfast.v1.CopyScheduledRequest;
 import io.holdfast.v1.DescribeMirrorRequest;
 import io.holdfast.v1.DescribeMirrorResponse;
 import io.holdfast.v1.DiscardDivergedRequest;
@@ -118,6 +123,19 @@ public final class MirrorAdmin {
                 .setDefinition(ProjectBackups.parse(TopicDefinition.parser(), mirror.definition()));
         request.getDefinitionBuilder().getConfigBuilder().setStream(StreamMessages.toProto(stream));
         call(service -> service.followSource(request.build()));
+    }
+
+    /**
+     * For a step that names no epoch, after it has read what it changes. From a promotion on, a topic and its source go their own ways.
+     *
+     * @throws HoldfastException VERSION_MISMATCH if the topic has got another role
+     */
+    public void checkRole(MirrorStatus topic) {
+        MirrorStatus now = describe(topic.topic().name()).status();
+        if (now.role() != topic.role() || now.epoch() != topic.epoch()) {
+            throw HoldfastException.notApplied(
+                    ErrorReason.VERSION_MISMATCH, "describe the mirror again: the topic has another role");
+        }
     }
 
     /** Makes a topic read-only. When it returns, no partition takes records of clients. */
@@ -234,6 +252,39 @@ public final class MirrorAdmin {
             hasOwn |= call(service -> service.copyOffsets(request.build())).getHasOwnOffsets();
         } while (rest.hasNext());
         return !hasOwn;
+    }
+
+    /**
+     * Adds the scheduled records that a partition lacks. The ids that they have at the source also cancel them here. Needs feature level 4.
+     *
+     * @param records at most 100, and about 1 MiB unless there is only one
+     */
+    public void copyScheduled(MirrorStatus target, int partition, List<ScheduledRecord> records) {
+        CopyScheduledRequest.Builder request = CopyScheduledRequest.newBuilder()
+                .setEpoch(target.epoch())
+                .setPartition(CommonMessages.toProto(target.partition(partition)));
+        for (ScheduledRecord one : records) {
+            ProducerRecord record = one.record();
+            RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
+            batch.add(new LogRecord(record.timestampMs(), record.key(), record.value(), record.headers()));
+            request.addRecordsBuilder()
+                    .setScheduleId(one.id())
+                    .setBatch(UnsafeByteOperations.unsafeWrap(batch.build()));
+        }
+        call(service -> service.copyScheduled(request.build()));
+    }
+
+    /** Like {@link BackupAdmin#restoreRetained}, but they replace other messages, and count as copies. Needs feature level 4. */
+    public int copyRetained(List<byte[]> messages) {
+        return new BackupAdmin(calls).restoreRetained(messages, true);
+    }
+
+    /**
+     * Like {@link BackupAdmin#restoreSessions(List, List)}, but they replace sessions, unless these are connected or have had a later
+     * connection. Needs feature level 4.
+     */
+    public int copySessions(List<byte[]> sessions, List<Long> sourceTopicIds) {
+        return new BackupAdmin(calls).restoreSessions(sessions, sourceTopicIds, true);
     }
 
     /** Removes the records from an offset to the end of a read-only partition. */

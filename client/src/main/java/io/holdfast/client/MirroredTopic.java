@@ -36,6 +36,7 @@ public record MirroredTopic(
      * @param promotedAt where it ended at its last promotion, before it skipped ahead
      * @param missed offsets that the source deleted before they were copied
      * @param leader an address
+     * @param scheduled the number of scheduled records; 0 from nodes of version 0.2
      */
     public record Partition(
             String problem,
@@ -47,7 +48,22 @@ public record MirroredTopic(
             List<Long> unrelayed,
             long promotedAt,
             long missed,
-            String leader) {
+            String leader,
+            long scheduled) {
+        public Partition(
+                String problem,
+                long start,
+                long end,
+                long highWatermark,
+                long recordsEnd,
+                List<Long> skipped,
+                List<Long> unrelayed,
+                long promotedAt,
+                long missed,
+                String leader) {
+            this(problem, start, end, highWatermark, recordsEnd, skipped, unrelayed, promotedAt, missed, leader, 0);
+        }
+
         /** How many offsets from this one on can have committed records. */
         public long offsetsFrom(long offset) {
             long from = Math.max(start, offset);

@@ -5,6 +5,7 @@ import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.BackupCut;

@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.cli.copy.Parallel;
 import io.holdfast.client.HoldfastException;
 import java.io.IOException;
 

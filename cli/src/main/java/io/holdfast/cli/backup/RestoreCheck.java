@@ -3,6 +3,7 @@ package io.holdfast.cli.backup;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.declare.ConfigText;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.QueueGroupConfig;

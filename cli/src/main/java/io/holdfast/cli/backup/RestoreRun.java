@@ -4,6 +4,7 @@ import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.Parallel;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;

@@ -1,7 +1,7 @@
 package io.holdfast.cli.mirror;
 
 import com.google.common.collect.Sets;
-import io.holdfast.cli.backup.Parallel;
+import io.holdfast.cli.copy.Parallel;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;

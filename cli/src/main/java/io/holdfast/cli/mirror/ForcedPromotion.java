@@ -1,6 +1,8 @@
 package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
+import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.StateCopy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
@@ -24,6 +26,14 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
                 isComplete = false;
             }
         }
+        Output.error("left out: " + Part.NEVER_COPIED + ", and " + Part.UNRELAYED);
+        Output.error(
+                client.cluster().describe().featureLevel() < StateCopy.FEATURE_LEVEL
+                        ? "left out below feature level " + StateCopy.FEATURE_LEVEL
+                                + ": scheduled records, retained messages and sessions"
+                        : Part.text(SlowCopy.PARTS)
+                                + " are those of the mirror's last pass over them, about 30 s before its end."
+                                + " A scheduled record that was delivered or cancelled since is delivered. Only a mirror of '*' has retained messages and sessions");
         return isComplete;
     }
 
@@ -63,6 +73,6 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
                 ? "what another cluster has got since the demotion"
                 : "the records that were not copied (" + progress.lagRecords()
                         + " at the last report), those of the last " + StatusText.seconds(progress.lag())
-                        + ", scheduled records, and parts of transactions";
+                        + ", and parts of transactions";
     }
 }

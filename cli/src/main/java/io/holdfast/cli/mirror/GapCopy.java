@@ -2,7 +2,6 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.client.ExportedPage;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.Topic;
 import io.holdfast.record.WallClock;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +18,11 @@ final class GapCopy {
 
     void run(HoldfastClient source, HoldfastClient target, Lineage both) {
         Topic stream = both.from().status().topic();
-        boolean isLast = both.to().status().role() == MirrorStatus.Role.PROMOTING;
-        if (stream.config().stream() == null || (!isLast && WallClock.millis() - passEndedMs < PASS_PAUSE_MS)) {
+
+        if (stream.config().stream() == null || WallClock.millis() - passEndedMs < PASS_PAUSE_MS) {
             return;
         }
-        ExportedPage page =
-                waiting == null || isLast ? source.backups().streams().exportGaps(stream, "") : waiting;
+        ExportedPage page = waiting == null ? source.backups().streams().exportGaps(stream, "") : waiting;
         waiting = null;
         while (page.items().stream()
                 .allMatch(gaps -> target.backups()

@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.copy.CopiedTopic;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
@@ -8,6 +9,10 @@ import java.util.stream.IntStream;
 
 /** Decides whether an existing topic may follow a source: only if no offset could get two records. */
 record Lineage(MirroredTopic from, MirroredTopic to) {
+    CopiedTopic copied() {
+        return new CopiedTopic(from, to);
+    }
+
     boolean isFollowing() {
         return to.status().source().equals(from.identity());
     }

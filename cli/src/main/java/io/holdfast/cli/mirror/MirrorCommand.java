@@ -38,6 +38,7 @@ public final class MirrorCommand extends CommandGroup {
             throws IOException, InterruptedException {
         try (MirrorSource source = from.open();
                 HoldfastClient client = connect.connect()) {
+            choice.leaveOutOwnFallback(client);
             if (plan) {
                 return new MirrorPlan(client, source, choice, false).print(false) ? 0 : 1;
             }
@@ -142,6 +143,7 @@ public final class MirrorCommand extends CommandGroup {
             if (source == null) {
                 return new ForcedPromotion(client, skip, plan).run(choice) ? 0 : 1;
             }
+            choice.leaveOutOwnFallback(client);
             boolean checksRetention = source.client() == null && !appliesRetention;
             if (plan) {
                 return new MirrorPlan(client, source, choice, checksRetention).print(true) ? 0 : 1;

@@ -52,6 +52,7 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
             Output.line("would copy the offsets of consumer group " + group
                     + (active.contains(group) ? ", once its members have stopped" : ""));
         }
+        new SourceState(client, source, choice, notes).leftOut().forEach(Output::error);
         obstacles.forEach((topic, why) -> Output.line("cannot copy topic " + topic + ": " + why));
         return obstacles.isEmpty();
     }

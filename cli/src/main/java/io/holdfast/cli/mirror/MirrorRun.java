@@ -3,7 +3,10 @@ package io.holdfast.cli.mirror;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.holdfast.cli.RemoteStorage;
-import io.holdfast.cli.backup.Parallel;
+import io.holdfast.cli.copy.CopiedTopic;
+import io.holdfast.cli.copy.CopyFailures;
+import io.holdfast.cli.copy.Parallel;
+import io.holdfast.cli.copy.Part;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -11,9 +14,11 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +36,17 @@ final class MirrorRun implements AutoCloseable {
 
     private static final long REPORT_MS = 5_000;
 
+    /** Besides the queue groups, which each topic copies by itself. */
+    private static final Set<Part> IN_EACH_ROUND = EnumSet.of(Part.FORMER_SUBJECTS, Part.DECLARATIONS, Part.OFFSETS);
+
     private final HoldfastClient client;
     private final MirrorSource source;
     private final TopicChoice choice;
     private final int replicas;
     private final Notes notes;
     private final RecordReader reader;
+    private final SourceState state;
+    private final SlowCopy slow;
     private final Map<String, TopicCopy> topics = new TreeMap<>();
     private long roundMs;
     private long reportedMs;
@@ -50,9 +60,11 @@ final class MirrorRun implements AutoCloseable {
         this.replicas = replicas;
         this.notes = notes;
         reader = new RecordReader(source);
+        state = new SourceState(client, source, choice, notes);
+        slow = new SlowCopy(state);
     }
 
-    /** Lets rounds write to topics whose promotion has begun. */
+    /** Lets rounds include the topics whose promotion has begun. */
     void setPromoting() {
         isPromoting = true;
     }
@@ -105,9 +117,7 @@ final class MirrorRun implements AutoCloseable {
         Parallel.run(topics.entrySet().stream()
                 .<Parallel.Task>map(one -> () -> step(one.getKey(), one.getValue(), sources, targets, clusterId))
                 .toList());
-        copyGroups(topics.values().stream()
-                .filter(topic -> topic.lineage() != null)
-                .toList());
+        copyGroups(topics.values().stream().filter(TopicCopy::isFollowing).toList());
         return "";
     }
 
@@ -182,13 +192,20 @@ final class MirrorRun implements AutoCloseable {
     }
 
     private void copyGroups(List<TopicCopy> following) {
+        List<CopiedTopic> copies = following.stream()
+                .map(topic -> Objects.requireNonNull(topic.lineage()).copied())
+                .toList();
         try {
+            CopyFailures failures = state.copy(copies, IN_EACH_ROUND);
+            following.forEach(topic -> topic.addProblems(failures));
             HoldfastClient other = source.client();
             if (other != null) {
-                new DeclarationCopy(client, following, notes).run(other.exchanges());
                 following.forEach(topic -> topic.copyGaps(other));
             }
-            source.offsets(notes).forEach(new OffsetCopy(client.mirrors(), following, notes)::run);
+            if (other != null && !isPromoting) {
+                CopyFailures earlier = slow.tick(copies);
+                following.forEach(topic -> topic.addProblems(earlier));
+            }
         } catch (HoldfastException | IOException e) {
             following.forEach(topic -> topic.addProblem("groups are not copied: " + e.getMessage()));
         }
@@ -225,6 +242,7 @@ final class MirrorRun implements AutoCloseable {
 
     @Override
     public void close() {
+        slow.close();
         reader.close();
         notes.clearProgress();
     }

@@ -6,14 +6,15 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
-import io.holdfast.cli.backup.WaitingRecords;
+import io.holdfast.cli.copy.CopyFailures;
+import io.holdfast.cli.copy.Part;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
-import io.holdfast.client.ScheduledRecord;
-import io.holdfast.client.Topic;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +24,6 @@ import java.util.function.Function;
 
 /** Promotes mirrors without a loss. It copies by itself, and a second attempt continues an interrupted one. For one thread. */
 final class PlannedPromotion implements AutoCloseable {
-    private static final int CANCELS_PER_CALL = 500;
 
     private final HoldfastClient client;
     private final MirrorSource source;
@@ -31,6 +31,7 @@ final class PlannedPromotion implements AutoCloseable {
     private final Waits waits;
     private final Notes notes = new Notes();
     private final MirrorRun run;
+    private final SourceState state;
     private final Set<String> demoted = new TreeSet<>();
     private final Stopwatch quiet = Stopwatch.createStarted();
     private long sumOfEnds = -1;
@@ -55,6 +56,7 @@ final class PlannedPromotion implements AutoCloseable {
         this.waits = waits;
         run = new MirrorRun(client, source, choice, 0, notes);
         run.setPromoting();
+        state = new SourceState(client, source, choice, notes);
     }
 
     void run() throws IOException, InterruptedException {
@@ -65,15 +67,16 @@ final class PlannedPromotion implements AutoCloseable {
         followers().forEach(both -> client.mirrors().beginPromotion(both.to().status(), 0));
         await(this::afterFence);
         notes.clearProgress();
-        promoting().forEach(this::finish);
+        for (Lineage both : promoting()) {
+            client.mirrors().finishPromotion(both.to().status());
+            Output.line("promoted topic " + both.to().name() + ", with all records");
+        }
         HoldfastClient other = source.client();
         if (other != null) {
-            for (MirrorStatus topic : choice.in(other)) {
-                if (topic.isReadOnly()) {
-                    moveScheduled(other, topic.topic());
-                }
-            }
+            new ScheduleMove(client, other)
+                    .run(choice, state.hasLevelFour() ? Lists.transform(promoting(), Lineage::to) : null);
         }
+        state.leftOut().forEach(notes::say);
     }
 
     private void await(Obstacle next) throws IOException, InterruptedException {
@@ -180,7 +183,7 @@ final class PlannedPromotion implements AutoCloseable {
                 : members;
     }
 
-    /** This round has copied the last positions. Nothing fences Kafka, so it may have got records since. */
+    /** Nothing fences Kafka, so it may have got records since. */
     private String afterFence() throws IOException {
         for (Lineage both : promoting()) {
             if (!both.isSettled()) {
@@ -191,6 +194,13 @@ final class PlannedPromotion implements AutoCloseable {
                 throw new IOException("stop the producers, and run the command again: topic "
                         + both.to().name() + " has got records at the source, so the topics stay mirrors");
             }
+        }
+        String failure = copyLastState();
+        return failure.isEmpty() ? firstDifference() : failure;
+    }
+
+    private String firstDifference() {
+        for (Lineage both : promoting()) {
             String difference = new TopicComparison(both.from(), both.to()).firstOtherExtent(client, source);
             if (!difference.isEmpty()) {
                 return difference + ". " + SourceCheck.COPY_AGAIN;
@@ -199,51 +209,20 @@ final class PlannedPromotion implements AutoCloseable {
         return "";
     }
 
+    private String copyLastState() {
+        try {
+            CopyFailures failures =
+                    state.copy(Lists.transform(promoting(), Lineage::copied), EnumSet.allOf(Part.class));
+            return failures.all().stream().map(TopicCopy::text).findFirst().orElse("");
+        } catch (HoldfastException | IOException e) {
+            return "the last state is not copied: " + e.getMessage();
+        }
+    }
+
     private static List<Long> ends(MirroredTopic topic) {
         return topic.partitions().stream()
                 .map(MirroredTopic.Partition::highWatermark)
                 .toList();
-    }
-
-    private void finish(Lineage both) {
-        if (both.from().partitions().stream().anyMatch(one -> !one.unrelayed().isEmpty())) {
-            client.backups()
-                    .cuts()
-                    .restoreFormerSubjects(both.to().name(), both.from().formerSubjects());
-        }
-        for (int p = 0; p < both.to().partitions().size(); p++) {
-            List<Long> unrelayed = both.from().partitions().get(p).unrelayed();
-            if (!unrelayed.isEmpty()) {
-                client.backups().cuts().restoreUnrelayed(both.to().status().partition(p), unrelayed);
-            }
-        }
-        client.mirrors().finishPromotion(both.to().status());
-        Output.line("promoted topic " + both.to().name() + ", with all records");
-    }
-
-    /** The source forgets them, or it would append them too after its own promotion. */
-    private void moveScheduled(HoldfastClient other, Topic topic) throws IOException {
-        String name = topic.name();
-        List<ScheduledRecord> scheduled = WaitingRecords.of(other, topic);
-        if (scheduled.isEmpty()) {
-            return;
-        }
-        Lineage both =
-                new Lineage(other.mirrors().describe(name), client.mirrors().describe(name));
-        if (!both.isFollowing() || both.to().status().isReadOnly()) {
-            return;
-        }
-        new WaitingRecords(client, name, scheduled)
-                .restore(both.to().partitions().stream()
-                        .map(one -> Math.max(one.start(), one.promotedAt()))
-                        .toList());
-        for (List<ScheduledRecord> some : Lists.partition(scheduled, CANCELS_PER_CALL)) {
-            other.schedules().cancel(name, Lists.transform(some, ScheduledRecord::id));
-        }
-        if (!WaitingRecords.of(other, topic).isEmpty()) {
-            throw new IOException("run the command again: the source still has scheduled records of topic " + name);
-        }
-        Output.line("moved " + scheduled.size() + " scheduled records of topic " + name);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.Output;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.consensus.metadata.SubjectHomes;
@@ -7,13 +8,14 @@ import io.holdfast.record.DeadLetterTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The topics that a command concerns. */
 final class TopicChoice {
-    /** The stores of the brokers themselves. */
-    private static final List<String> INTERNAL = List.of("__*", SubjectHomes.FALLBACK);
+    /** The stores of Kafka's brokers. */
+    private static final List<String> INTERNAL = List.of("__*");
 
     @Parameters(
             paramLabel = "TOPIC",
@@ -23,6 +25,26 @@ final class TopicChoice {
 
     @Option(names = "--except", paramLabel = "TOPIC", description = "Leave out these topics. Can be repeated.")
     List<String> exceptions = List.of();
+
+    /** Whether what belongs to no topic is chosen too. */
+    boolean isWhole() {
+        return patterns.contains("*");
+    }
+
+    /** Each cluster creates this topic for the sessions of MQTT when it needs it, so a pattern leaves out one that the target has created. */
+    void leaveOutOwnFallback(HoldfastClient target) {
+        if (includes(SubjectHomes.FALLBACK)
+                && !patterns.contains(SubjectHomes.FALLBACK)
+                && target.mirrors().list().stream()
+                        .anyMatch(one -> one.topic().name().equals(SubjectHomes.FALLBACK)
+                                && one.role() == MirrorStatus.Role.NONE)) {
+            exceptions = Stream.concat(exceptions.stream(), Stream.of(SubjectHomes.FALLBACK))
+                    .toList();
+            Output.error(
+                    "left out topic " + SubjectHomes.FALLBACK
+                            + ", in which messages wait for the sessions of MQTT: the target has its own. To copy it, delete it there");
+        }
+    }
 
     boolean includes(String topic) {
         return matches(patterns, topic) && !isExcluded(topic);

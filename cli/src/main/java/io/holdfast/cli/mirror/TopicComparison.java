@@ -5,6 +5,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.holdfast.cli.copy.QueueCopy;
 import io.holdfast.cli.mirror.Mismatches.Value;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;

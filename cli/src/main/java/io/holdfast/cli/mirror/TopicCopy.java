@@ -1,7 +1,9 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.copy.CopyFailures;
+import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.QueueCopy;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.record.WallClock;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The copy of one topic, and what the last round has found. One thread at a time. */
@@ -65,16 +68,16 @@ final class TopicCopy {
         }
     }
 
-    /** Copies a group or a declaration. A final refusal becomes the problem of the topic, and holds up nothing else. */
-    void attempt(String what, Runnable copy) {
-        try {
-            copy.run();
-        } catch (HoldfastException e) {
-            if (e.isRetryable()) {
-                throw e;
-            }
-            addProblem(what + " is not copied: " + e.getMessage());
-        }
+    /** Takes the first failure that concerns this topic, or the whole cluster, as its problem. */
+    void addProblems(CopyFailures failures) {
+        String name = Objects.requireNonNull(target).name();
+        failures.all().stream()
+                .filter(one -> one.topic().equals(name) || one.topic().equals(CopyFailures.NO_TOPIC))
+                .forEach(one -> addProblem(text(one)));
+    }
+
+    static String text(CopyFailures.Failure failure) {
+        return "cannot copy " + failure.what() + ": " + failure.reason();
     }
 
     /** After a change of the definition, the rest waits for the next round. It does not wait for groups, which can change in every round. */
@@ -86,7 +89,7 @@ final class TopicCopy {
         }
         MirroredTopic from = both.from();
         MirroredTopic to = both.to();
-        QueueCopy queues = new QueueCopy(client, from, to);
+        QueueCopy queues = new QueueCopy(client, both.copied());
         boolean isSame = Arrays.equals(from.definition(), to.definition());
         boolean isChanged = !(isSame || Arrays.equals(from.definition(), sentDefinition))
                 || !both.isFollowing()
@@ -112,9 +115,11 @@ final class TopicCopy {
                         timeMs - (known == null ? 0 : known.lag().toMillis())));
             }
             partitions.forEach(partition -> partition.step(from, to, timeMs));
+            CopyFailures failures = new CopyFailures();
+            queues.run(failures);
+            addProblems(failures);
         }
         lineage = both;
-        queues.run(this);
     }
 
     @Nullable
@@ -125,6 +130,11 @@ final class TopicCopy {
     @Nullable
     MirroredTopic target() {
         return target;
+    }
+
+    /** Whether it follows its source, and its promotion has not begun. */
+    boolean isFollowing() {
+        return lineage != null && lineage.to().status().role() == MirrorStatus.Role.FOLLOWING;
     }
 
     /** Whether its definition has just changed. */
@@ -184,7 +194,9 @@ final class TopicCopy {
     void copyGaps(HoldfastClient source) {
         Lineage both = lineage;
         if (both != null && problem().isEmpty()) {
-            attempt("the deletion of single records", () -> gaps.run(source, client, both));
+            CopyFailures failures = new CopyFailures();
+            failures.attempt(both.to().name(), "the " + Part.GAPS, () -> gaps.run(source, client, both));
+            addProblems(failures);
         }
     }
 }

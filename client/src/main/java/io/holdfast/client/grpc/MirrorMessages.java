@@ -81,7 +81,8 @@ public final class MirrorMessages {
                 one.getUnrelayedList(),
                 one.getPromotedAt(),
                 one.getMissed(),
-                one.getLeaderAddress());
+                one.getLeaderAddress(),
+                one.getScheduled());
     }
 
     public static QueuePositionCut toProto(BackupCut.QueuePosition position) {

@@ -30,6 +30,15 @@ public final class Mirrors {
                 && topic.getMirror().getQueueGroupsList().contains(group.getName());
     }
 
+    /** Whether the topic is a copy, and the promotion of some topic has begun and not ended. */
+    public static boolean awaitsPromotions(MetadataImage image, long topicId) {
+        TopicRow topic = image.topic(topicId);
+        return topic != null
+                && topic.hasMirror()
+                && image.topics().values().stream()
+                        .anyMatch(other -> other.getMirror().getRole() == MirrorRole.MIRROR_ROLE_PROMOTING);
+    }
+
     /** @throws Refusal TOPIC_READ_ONLY */
     public static void checkWritable(@Nullable TopicRow topic) {
         if (topic != null && isReadOnly(topic)) {

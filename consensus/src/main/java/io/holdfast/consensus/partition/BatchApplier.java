@@ -15,6 +15,7 @@ import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchReply;
 import io.holdfast.internal.v1.BatchResult;
+import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.internal.v1.RedrivenLetter;
 import io.holdfast.internal.v1.ScheduledBatch;
 import io.holdfast.internal.v1.StreamRefusal;
@@ -24,7 +25,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ final class BatchApplier {
     private final QueueTable queues;
     private final StreamTable stream;
     private final OpenTransactions transactions;
-    private final BooleanSupplier isReadOnly;
+    private final Supplier<MirrorState> mirror;
     /** The longest deduplication window among the batches of the current entry. */
     private long windowMs;
     /** Version of the topic's keys. A batch that was routed by key under an older version may belong to another partition. */
@@ -52,8 +53,8 @@ final class BatchApplier {
             QueueTable queues,
             StreamTable stream,
             OpenTransactions transactions,
-            BooleanSupplier isReadOnly) {
-        this.isReadOnly = isReadOnly;
+            Supplier<MirrorState> mirror) {
+        this.mirror = mirror;
         this.transactions = transactions;
         this.producers = producers;
         this.schedule = schedule;
@@ -74,7 +75,10 @@ final class BatchApplier {
      * @param endOfLog the offset that the batch gets if it is appended to the log
      */
     BatchReply admit(BatchHeader batch, List<IncomingRecord> records, long endOfLog, long nowMs) throws IOException {
-        if (isReadOnly.getAsBoolean()) {
+        if (batch.getScheduled().hasCopied()) {
+            return admitCopy(batch.getScheduled());
+        }
+        if (mirror.get().getReadOnly()) {
             return refused(BatchResult.BATCH_RESULT_READ_ONLY, 0);
         }
         if (batch.hasDue()) {
@@ -168,6 +172,20 @@ final class BatchApplier {
         SchedulePosition position = schedule(batch);
         enterProducer(batch, 0, position.number(), position.dueMs(), nowMs);
         ids.forEach(id -> dedup.add(id, nowMs, position.number(), position.dueMs()));
+        return scheduled(position);
+    }
+
+    private BatchReply admitCopy(ScheduledBatch record) throws IOException {
+        if (record.getCopied().getMirrorEpoch() < mirror.get().getEpoch()) {
+            return refused(BatchResult.BATCH_RESULT_READ_ONLY, 0);
+        }
+        SchedulePosition position =
+                new SchedulePosition(record.getDueMs(), record.getCopied().getNumber());
+        schedule.copy(position, record.getBatch());
+        return scheduled(position);
+    }
+
+    private static BatchReply scheduled(SchedulePosition position) {
         return BatchReply.newBuilder()
                 .setResult(BatchResult.BATCH_RESULT_SCHEDULED)
                 .setFirstOffset(position.number())

@@ -37,7 +37,7 @@ final class MirrorApplier {
         return state;
     }
 
-    boolean isReadOnly() {
+    private boolean isReadOnly() {
         return state.getReadOnly();
     }
 

@@ -97,7 +97,7 @@ final class PartitionState {
                 table(QueueTable.TYPE),
                 table(StreamTable.TYPE),
                 transactions,
-                mirror::isReadOnly);
+                mirror::state);
         nowMs = checkpoint.getNowMs();
         split = checkpoint.getSplit();
         compaction = checkpoint.getCompaction();

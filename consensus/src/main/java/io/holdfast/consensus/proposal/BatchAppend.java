@@ -5,6 +5,7 @@ import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.BatchHeader;
+import io.holdfast.internal.v1.CopiedSchedule;
 import io.holdfast.internal.v1.MessageIds;
 import io.holdfast.internal.v1.RedrivenLetter;
 import io.holdfast.internal.v1.ScheduledBatch;
@@ -57,6 +58,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private @Nullable Long indexedMs;
         private boolean isScheduledInPayload;
         private boolean isRelayed;
+        private @Nullable CopiedSchedule copied;
 
         private Terms() {}
 
@@ -78,6 +80,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.indexedMs = indexedMs;
             copy.isScheduledInPayload = isScheduledInPayload;
             copy.isRelayed = isRelayed;
+            copy.copied = copied;
             change.accept(copy);
             return copy;
         }
@@ -108,6 +111,15 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         /** Whether a batch with a due time travels in the payload, because it is too large for a command. Needs feature level 3. */
         public Terms withScheduledInPayload(boolean isInPayload) {
             return with(copy -> copy.isScheduledInPayload = isInPayload);
+        }
+
+        /** Schedules the record of a mirror's source at the position that it has there. Needs feature level 4. */
+        public Terms asCopyOf(SchedulePosition position, long mirrorEpoch) {
+            CopiedSchedule origin = CopiedSchedule.newBuilder()
+                    .setNumber(position.number())
+                    .setMirrorEpoch(mirrorEpoch)
+                    .build();
+            return asPaid().withDueMs(position.dueMs()).with(copy -> copy.copied = origin);
         }
 
         /** Message ids, one for each record; null to store duplicates. */
@@ -276,6 +288,9 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         }
         if (terms.dueMs != null) {
             ScheduledBatch.Builder scheduled = ScheduledBatch.newBuilder().setDueMs(terms.dueMs);
+            if (terms.copied != null) {
+                scheduled.setCopied(terms.copied);
+            }
             header.setScheduled(
                     terms.isScheduledInPayload
                             ? scheduled.setInPayload(true)

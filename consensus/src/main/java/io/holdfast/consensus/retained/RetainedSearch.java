@@ -100,6 +100,7 @@ public final class RetainedSearch {
                 .setRecord(record)
                 .setRetainMs(row.getRetainMs())
                 .setExpireMs(row.getExpireMs())
+                .setCopied(row.getCopied())
                 .setValueBytes(value.size())
                 .build();
         pageBytes += found.getSerializedSize();

@@ -5,6 +5,7 @@ import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.internal.v1.ScheduleState;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -28,35 +29,49 @@ final class ScheduleRows {
         return state == null ? ScheduleState.getDefaultInstance() : ScheduleState.parseFrom(state);
     }
 
+    /**
+     * Identifies a row.
+     *
+     * @param arrival increases with each row. It is the number of the position, unless the record is a copy that has kept its number
+     */
+    record Key(SchedulePosition position, long arrival) {
+        Key(SchedulePosition position) {
+            this(position, position.number());
+        }
+    }
+
     /** Receives rows in order. */
     interface Visitor {
         /** Returns false to stop. */
-        boolean visit(SchedulePosition position, byte[] batch) throws IOException;
+        boolean visit(Key key, byte[] batch) throws IOException;
     }
 
-    byte @Nullable [] get(SchedulePosition position) throws IOException {
-        return rows.get(key(position));
+    byte @Nullable [] get(Key key) throws IOException {
+        return rows.get(encode(key));
     }
 
     /** Reads the rows from this position on. */
     void scan(SchedulePosition from, Visitor visitor) throws IOException {
-        rows.scan(
-                rows.headKey(),
-                key(from),
-                (key, batch) -> visitor.visit(new SchedulePosition(key.getLong(), key.getLong()), batch));
+        rows.scan(rows.headKey(), encode(new Key(from)), (key, batch) -> visitor.visit(decode(key), batch));
     }
 
     /** Writes rows ahead of the checkpoint. */
-    void put(Map<SchedulePosition, ByteString> batches) throws IOException {
+    void put(Map<Key, ByteString> batches) throws IOException {
         Update update = new Update();
-        batches.forEach((position, batch) -> rows.put(update, key(position), batch.toByteArray()));
+        batches.forEach((key, batch) -> rows.put(update, encode(key), batch.toByteArray()));
         rows.writeAhead(update);
     }
 
-    byte[] key(SchedulePosition position) {
-        return rows.key(2 * Long.BYTES)
-                .putLong(position.dueMs())
-                .putLong(position.number())
-                .array();
+    byte[] encode(Key key) {
+        boolean isCopy = key.arrival != key.position.number();
+        ByteBuffer bytes = rows.key((isCopy ? 3 : 2) * Long.BYTES)
+                .putLong(key.position.dueMs())
+                .putLong(key.position.number());
+        return (isCopy ? bytes.putLong(key.arrival) : bytes).array();
+    }
+
+    private static Key decode(ByteBuffer bytes) {
+        SchedulePosition position = new SchedulePosition(bytes.getLong(), bytes.getLong());
+        return new Key(position, bytes.hasRemaining() ? bytes.getLong() : position.number());
     }
 }

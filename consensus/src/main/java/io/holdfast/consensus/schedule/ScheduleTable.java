@@ -6,6 +6,7 @@ import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
+import io.holdfast.consensus.schedule.ScheduleRows.Key;
 import io.holdfast.internal.v1.CancelCommand;
 import io.holdfast.internal.v1.CancelReply;
 import io.holdfast.internal.v1.ScheduleKey;
@@ -18,11 +19,12 @@ import io.holdfast.v1.PartitionCut;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduled records of a partition. Replicated state: only the apply thread changes it, and checkpoints store it. Not thread-safe,
@@ -37,11 +39,11 @@ public final class ScheduleTable implements ReplicatedTable {
     private final ScheduleRows rows;
     private final StagedRecords staged;
     /** Records added by the entry that is being applied. */
-    private final Map<SchedulePosition, ByteString> added = new TreeMap<>();
+    private final Map<Key, ByteString> added = new HashMap<>();
     /** Positions removed since the last checkpoint, whose rows still exist. */
-    private final Set<SchedulePosition> removed = new HashSet<>();
+    private final Set<Key> removed = new HashSet<>();
     /** Those of them whose rows the checkpoint deletes that is being stored. */
-    private List<SchedulePosition> deleting = List.of();
+    private List<Key> deleting = List.of();
 
     private long nextNumber;
     /** Written only by the apply thread. */
@@ -76,7 +78,7 @@ public final class ScheduleTable implements ReplicatedTable {
             to.put(checkpoint, to.headKey(), state);
         }
         deleting = List.copyOf(removed);
-        deleting.forEach(position -> to.delete(checkpoint, rows.key(position)));
+        deleting.forEach(key -> to.delete(checkpoint, rows.encode(key)));
     }
 
     @Override
@@ -109,6 +111,17 @@ public final class ScheduleTable implements ReplicatedTable {
         return position;
     }
 
+    /** Schedules a record of another cluster at the position that it has there, unless this position has a record. */
+    public void copy(SchedulePosition position, ByteString batch) throws IOException {
+        if (find(position) == null) {
+            long arrival = Math.max(nextNumber, position.number());
+            nextNumber = arrival + 1;
+            rows.put(Map.of(new Key(position, arrival), batch));
+            bytes = bytes + batch.size();
+            schedule(position);
+        }
+    }
+
     /** Like {@link #add}, but until the transaction commits, the record is not due, listed or counted. Only its bytes count. */
     public SchedulePosition stage(TransactionStamp transaction, long dueMs, ByteString batch) {
         SchedulePosition position = addRow(dueMs, batch);
@@ -122,14 +135,14 @@ public final class ScheduleTable implements ReplicatedTable {
         if (end.getCommit()) {
             ended.getKeysList().forEach(key -> schedule(SchedulePosition.of(key)));
         } else {
-            ended.getKeysList().forEach(key -> removed.add(SchedulePosition.of(key)));
+            ended.getKeysList().forEach(key -> removed.add(new Key(SchedulePosition.of(key))));
             bytes = bytes - ended.getBytes();
         }
     }
 
     private SchedulePosition addRow(long dueMs, ByteString batch) {
         SchedulePosition position = new SchedulePosition(Math.max(0, dueMs), nextNumber++);
-        added.put(position, batch);
+        added.put(new Key(position), batch);
         bytes = bytes + batch.size();
         return position;
     }
@@ -143,26 +156,42 @@ public final class ScheduleTable implements ReplicatedTable {
 
     /** Removes a record from the schedule. Returns false if it is not scheduled. */
     public boolean remove(SchedulePosition position) throws IOException {
-        if (!mayBeKept(position)) {
-            return false;
-        }
-        byte[] row = rows.get(position);
+        Row row = find(position);
         if (row == null) {
             return false;
         }
-        removed.add(position);
+        removed.add(row.key);
         records = records - 1;
-        bytes = bytes - row.length;
+        bytes = bytes - row.bytes;
         if (records == 0) {
             bound(position);
         }
         return true;
     }
 
-    private boolean mayBeKept(SchedulePosition position) {
-        return Long.compareUnsigned(position.number(), nextNumber) < 0
-                && !removed.contains(position)
-                && !staged.contains(position);
+    private record Row(Key key, int bytes) {}
+
+    private @Nullable Row find(SchedulePosition position) throws IOException {
+        Key own = new Key(position);
+        byte[] batch = mayBeKept(own) ? rows.get(own) : null;
+        if (batch != null) {
+            return new Row(own, batch.length);
+        }
+        List<Row> copies = new ArrayList<>();
+        rows.scan(position, (key, copy) -> {
+            boolean isThere = key.position().equals(position);
+            if (isThere && mayBeKept(key)) {
+                copies.add(new Row(key, copy.length));
+            }
+            return isThere;
+        });
+        return copies.isEmpty() ? null : copies.get(0);
+    }
+
+    private boolean mayBeKept(Key key) {
+        return Long.compareUnsigned(key.arrival(), nextNumber) < 0
+                && !removed.contains(key)
+                && !staged.contains(key.position());
     }
 
     /** Writes the records that the current entry has added. */
@@ -247,8 +276,8 @@ public final class ScheduleTable implements ReplicatedTable {
     private void scan(SchedulePosition from, Visitor visitor) throws IOException {
         rows.scan(
                 from,
-                (position, batch) ->
-                        !mayBeKept(position) || visitor.visit(new ScheduledRecord(position, ByteBuffer.wrap(batch))));
+                (key, batch) ->
+                        !mayBeKept(key) || visitor.visit(new ScheduledRecord(key.position(), ByteBuffer.wrap(batch))));
     }
 
     private void bound(SchedulePosition bound) {

@@ -12,7 +12,7 @@
  * {@code limits.batch-size} goes through a segment, because no command can hold it. Each replica copies it into the table.
  *
  * <p>A replica writes the rows without a flush, before the next checkpoint. After a crash, a row counts only if its number is below the
- * checkpoint's.
+ * checkpoint's. The copy of another cluster's record keeps its number, so its key has a second number for this purpose.
  *
  * <p>A node's own transaction can schedule records. They are staged: their rows exist, but the table passes over them until the commit, and
  * deletes them after an abort. Clients cannot do this, because the staged positions are in memory.

@@ -356,7 +356,9 @@ final class SessionRules {
         if (before == null) {
             return step.getContinues() ? SESSION_VERDICT_NOT_FOUND : add(part, step.getQuota(), nowMs);
         }
-        if (before.getMissingPages() == 0) {
+        boolean isOutdated =
+                step.getReplaces() && before.getOwner() == 0 && before.getConnectMs() <= part.getConnectMs();
+        if (before.getMissingPages() == 0 && !isOutdated) {
             return SESSION_VERDICT_EXISTS;
         }
         if (step.getContinues() && before.getMissingPages() != part.getPagesCount() + part.getMissingPages()) {

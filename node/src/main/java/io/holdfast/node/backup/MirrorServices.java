@@ -51,6 +51,9 @@ public final class MirrorServices {
                 .unary(
                         MirrorServiceGrpc.getCopyQueuePositionMethod(),
                         unaudited("CopyQueuePosition", current(writes::copyPosition)))
+                .unary(
+                        MirrorServiceGrpc.getCopyScheduledMethod(),
+                        unaudited("CopyScheduled", current(writes::copyScheduled)))
                 .unary(MirrorServiceGrpc.getCopyOffsetsMethod(), unaudited("CopyOffsets", current(offsets::copy)))
                 .unary(
                         MirrorServiceGrpc.getReportMirrorsMethod(),

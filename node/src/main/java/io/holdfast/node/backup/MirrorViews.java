@@ -162,6 +162,7 @@ final class MirrorViews {
                 .addAllUnrelayed(PartitionCuts.bounds(replica.relay().unfinished(0, Integer.MAX_VALUE), stable))
                 .setPromotedAt(log.mirror().getPromotedAt())
                 .setMissed(log.mirror().getMissed())
+                .setScheduled(replica.schedule().records())
                 .setRetainedFrom(
                         request.getWithRetention()
                                 ? Retention.retainedFrom(node.state().image(), replica)

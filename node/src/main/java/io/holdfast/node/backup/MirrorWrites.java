@@ -2,6 +2,7 @@ package io.holdfast.node.backup;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.state.QueueCuts;
@@ -25,6 +26,8 @@ import io.holdfast.v1.CopyBatchesRequest;
 import io.holdfast.v1.CopyBatchesResponse;
 import io.holdfast.v1.CopyQueuePositionRequest;
 import io.holdfast.v1.CopyQueuePositionResponse;
+import io.holdfast.v1.CopyScheduledRequest;
+import io.holdfast.v1.CopyScheduledResponse;
 import io.holdfast.v1.DiscardDivergedRequest;
 import io.holdfast.v1.DiscardDivergedResponse;
 import io.holdfast.v1.Mirror;
@@ -117,6 +120,22 @@ final class MirrorWrites {
                                         .setNextOffset(end)
                                         .build()),
                         leader -> MirrorServiceGrpc.newFutureStub(leader).copyBatches(request));
+    }
+
+    CompletableFuture<CopyScheduledResponse> copyScheduled(RequestContext context, CopyScheduledRequest request) {
+        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the copy of a scheduled record");
+        GroupId partition = node.state().group(request.getPartition());
+        Mirrors.checkEpoch(node.state().image().topic(partition.topicId()), request.getEpoch());
+        return node.forwarder()
+                .run(
+                        context,
+                        partition,
+                        () -> log.restores()
+                                .copy(partition, request)
+                                .thenApply(ok -> CopyScheduledResponse.newBuilder()
+                                        .setHeader(node.headers().header())
+                                        .build()),
+                        leader -> MirrorServiceGrpc.newFutureStub(leader).copyScheduled(request));
     }
 
     private void checkFollowing(GroupId partition, long epoch) {

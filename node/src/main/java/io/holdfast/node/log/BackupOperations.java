@@ -5,18 +5,22 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.BackupServiceGrpc;
+import io.holdfast.v1.CopiedScheduledRecord;
 import io.holdfast.v1.CopyBatchesRequest;
+import io.holdfast.v1.CopyScheduledRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.PlacedBatch;
 import io.holdfast.v1.RestoreBatchesRequest;
@@ -31,6 +35,7 @@ import java.util.function.Supplier;
 /** Restores records from a backup, or from the source of a mirror. */
 public final class BackupOperations {
     private static final int AT_A_TIME = 16;
+    private static final int SCHEDULED_MAX = 100;
     /** The most that the header of a batch takes in a Raft entry. */
     private static final int HEADER_BYTES = 64;
 
@@ -106,6 +111,34 @@ public final class BackupOperations {
                 .setStartOffset(holders.deletableUntil(replica, Cause.SOURCE, request.getStartOffset()))
                 .build();
         return limited(() -> counted(group, batches, replica.commands().copy(copy, batches)));
+    }
+
+    /** For a mirror whose partition this node leads. Neither its limits nor its subjects apply. */
+    public CompletableFuture<?> copy(GroupId group, CopyScheduledRequest request) {
+        if (request.getRecordsCount() > SCHEDULED_MAX) {
+            throw Refusal.invalid("copy at most " + SCHEDULED_MAX + " scheduled records at a time");
+        }
+        List<BatchAppend> records = request.getRecordsList().stream()
+                .map(one -> scheduled(one, request.getEpoch()))
+                .toList();
+        PartitionReplica replica = appends.leaderWithSpace(group);
+        return GrpcFutures.all(records.stream()
+                .map(one -> replica.writes().append(List.of(one)))
+                .toList());
+    }
+
+    private BatchAppend scheduled(CopiedScheduledRecord record, long epoch) {
+        RecordBatch batch = appends.acceptStored(record.getBatch().asReadOnlyByteBuffer());
+        if (batch.offsetCount() != 1 || batch.recordCount() != 1) {
+            throw Refusal.invalid("give each scheduled record a batch of its own");
+        }
+        return new BatchAppend(
+                batch.bytes(),
+                null,
+                BatchAppend.Terms.NONE
+                        .asCopyOf(ScheduleId.parse(record.getScheduleId()).position(), epoch)
+                        .withScheduledInPayload(
+                                batch.sizeInBytes() > appends.limits().batchBytesMax()));
     }
 
     /** As with the batches of producers, one that is sent again counts again. */

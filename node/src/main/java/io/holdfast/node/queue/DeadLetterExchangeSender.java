@@ -4,6 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.DeadLetterSource;
 import io.holdfast.consensus.queue.DeadLetterSource.DeadLetter;
@@ -147,9 +148,15 @@ final class DeadLetterExchangeSender {
         return source.routed(group.getGroupId(), routed.build()).thenAccept(applied -> {});
     }
 
-    /** A deleted queue does not wait for a missing one, which has probably been deleted with it. */
+    /**
+     * Topics are promoted one by one, so the letters of a copy wait for the others. A deleted queue does not wait for a missing one, which
+     * has probably been deleted with it.
+     */
     private Set<Result> reasonsToWait(GroupRow group) {
         MetadataImage image = state.image();
+        if (Mirrors.awaitsPromotions(image, group.getTopicId())) {
+            return Set.of(Result.FULL, Result.UNROUTED);
+        }
         QueueDeclaration queue = image.declarationOf(group);
         if (queue == null || !QueueSettings.waitsForTargets(queue)) {
             return Set.of();

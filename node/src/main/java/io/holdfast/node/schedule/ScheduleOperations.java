@@ -90,7 +90,9 @@ final class ScheduleOperations {
                 request.getScheduleIdsList().stream().map(ScheduleId::parse).toList();
         TopicRow topic = node.state().topic(request.getTopic());
         for (ScheduleId id : ids) { // fails if the topic or partition does not exist or was deleted
-            node.state().topic(request.getTopic(), id.topicId());
+            if (!topic.hasMirror()) { // a copy also has the records that its originals have given ids
+                node.state().topic(request.getTopic(), id.topicId());
+            }
             node.state().group(topic.getName(), id.partition());
         }
         return ByPartition.ask(

@@ -281,7 +281,8 @@ final class AccessTable {
         put(MirrorServiceGrpc.getFollowSourceMethod(), cluster(ACTION_ALTER));
         put(MirrorServiceGrpc.getSetMirrorRoleMethod(), cluster(ACTION_ALTER));
         put(MirrorServiceGrpc.getDiscardDivergedMethod(), cluster(ACTION_ALTER));
-        // MirrorServices also checks ALTER for these four.
+        // MirrorServices also checks ALTER for these.
+        put(MirrorServiceGrpc.getCopyScheduledMethod(), cluster(ACTION_DESCRIBE));
         put(MirrorServiceGrpc.getCopyBatchesMethod(), cluster(ACTION_DESCRIBE));
         put(MirrorServiceGrpc.getCopyQueuePositionMethod(), cluster(ACTION_DESCRIBE));
         put(MirrorServiceGrpc.getCopyOffsetsMethod(), cluster(ACTION_DESCRIBE));

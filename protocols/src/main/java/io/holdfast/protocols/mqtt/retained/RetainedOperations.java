@@ -116,6 +116,7 @@ final class RetainedOperations {
                 .setRecord(found.getRecord())
                 .setRetainTime(Headers.timestamp(found.getRetainMs()))
                 .setValueBytes(found.getValueBytes())
+                .setCopied(found.getCopied())
                 .setPath(SubjectPaths.path(Subject.parse(found.getSubject())));
         return (found.getExpireMs() == 0 ? message : message.setExpireTime(Headers.timestamp(found.getExpireMs())))
                 .build();
@@ -172,8 +173,11 @@ final class RetainedOperations {
         }
         node.state().checkLoaded();
         FeatureLevel.require(node.state().image(), FeatureLevel.SECOND, "a retained message");
+        if (request.getReplace()) {
+            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the replacement of a retained message");
+        }
         List<RetainChange> changes = request.getMessagesList().stream()
-                .map(RetainedOperations::toChange)
+                .map(message -> toChange(message, request.getReplace()))
                 .toList();
         for (RetainChange change : changes) {
             node.access()
@@ -186,7 +190,7 @@ final class RetainedOperations {
                         .build());
     }
 
-    private static RetainChange toChange(RetainedMessage message) {
+    private static RetainChange toChange(RetainedMessage message, boolean replaces) {
         if (message.getRecord().getSubject().isEmpty()
                 || message.getRecord().getValue().isEmpty()) {
             throw Refusal.invalid("give each retained message a subject and a value");
@@ -200,8 +204,8 @@ final class RetainedOperations {
         }
         return RetainChange.newBuilder()
                 .setSubject(message.getRecord().getSubject())
-                .setRow(row)
-                .setIfAbsent(true)
+                .setRow(row.setCopied(replaces))
+                .setIfAbsent(!replaces)
                 .build();
     }
 }

@@ -3,6 +3,8 @@ package io.holdfast.protocols.mqtt.session.delivery;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -209,8 +211,9 @@ public final class SharedGroups {
         if (!node.metadata().isLeader() || !isSweeping.compareAndSet(false, true)) {
             return;
         }
-        Map<String, List<GroupRow>> byName = node.state().image().groups().all().stream()
-                .filter(SharedGroups::isShare)
+        MetadataImage image = node.state().image();
+        Map<String, List<GroupRow>> byName = image.groups().all().stream()
+                .filter(group -> isShare(group) && !Mirrors.pauses(image, group))
                 .collect(Collectors.groupingBy(GroupRow::getName));
         GrpcFutures.all(byName.values().stream().map(this::ifUnused).toList())
                 .thenApply(

@@ -57,6 +57,7 @@ final class SessionBackups {
             List<ExportedSession> all = page.items().stream()
                     .map(row -> ExportedSession.newBuilder()
                             .setClientId(row.getClientId())
+                            .setCopied(row.getEpoch() == 0)
                             .setState(ExportedRows.of(row, this::nameOf).toBuilder()
                                     .addAllEndedClaims(
                                             ExportedClaims.of(row, node.state().image()))
@@ -93,6 +94,9 @@ final class SessionBackups {
         if (backups.stream().anyMatch(backup -> backup.getRow().getPagesCount() > 0)) {
             FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "a session with many subscriptions");
         }
+        if (request.getReplace()) {
+            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the replacement of a session");
+        }
         return ExportedClaims.restore(node, context, backups)
                 .thenCompose(ok -> topics(context, backups))
                 .thenCompose(topics -> {
@@ -102,7 +106,7 @@ final class SessionBackups {
                     return GrpcFutures.all(rows.stream()
                                     .map(row -> leaders.findOrCreate(row.getClientId()))
                                     .toList())
-                            .thenCompose(shards -> write(context, rows, shards));
+                            .thenCompose(shards -> write(context, rows, shards, request.getReplace()));
                 })
                 .thenApply(restored -> RestoreSessionsResponse.newBuilder()
                         .setHeader(node.headers().header())
@@ -127,14 +131,16 @@ final class SessionBackups {
     }
 
     /** Completes with the number of sessions that did not exist. */
-    private CompletableFuture<Integer> write(RequestContext context, List<SessionRow> rows, List<GroupId> shards) {
+    private CompletableFuture<Integer> write(
+            RequestContext context, List<SessionRow> rows, List<GroupId> shards, boolean replaces) {
         Map<GroupId, WriteSessionsRequest.Builder> writes = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {
             WriteSessionsRequest.Builder write = writes.computeIfAbsent(
                     shards.get(i),
                     shard -> WriteSessionsRequest.newBuilder().setShard(SessionCoordinators.named(shard)));
             SessionWriteParts.of(rows.get(i), leaders.quota(), leaders.operationBytesMax())
-                    .forEach(part -> write.addStepsBuilder().setRestore(part));
+                    .forEach(part -> write.addStepsBuilder()
+                            .setRestore(part.toBuilder().setReplaces(replaces && !part.getContinues())));
         }
         return GrpcFutures.all(writes.values().stream()
                         .map(write -> leaders.write(leaders.onBehalf(context), write.build())

@@ -1,11 +1,10 @@
-package io.holdfast.cli.mirror;
+package io.holdfast.cli.copy;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.holdfast.cli.declare.CreationSettings;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroup;
@@ -15,24 +14,36 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a mirror the queue groups of its source, with their positions. */
-record QueueCopy(HoldfastClient client, MirroredTopic from, MirroredTopic to) {
-    boolean hasOtherNames() {
+/** Gives a read-only topic the queue groups of its original, with their positions. */
+public final class QueueCopy {
+    private final HoldfastClient client;
+    private final CopiedTopic topic;
+    private final MirroredTopic from;
+    private final MirroredTopic to;
+
+    public QueueCopy(HoldfastClient client, CopiedTopic topic) {
+        this.client = client;
+        this.topic = topic;
+        from = topic.from();
+        to = topic.to();
+    }
+
+    public boolean hasOtherNames() {
         return !byName(from).keySet().equals(Set.copyOf(to.status().queueGroups()));
     }
 
     /** Call it before the mirror forgets their names, or they would begin to deliver. */
-    void deleteStale() {
+    public void deleteStale() {
         Sets.difference(byName(to).keySet(), byName(from).keySet()).stream()
                 .filter(to.status().queueGroups()::contains)
                 .forEach(name -> client.queueGroups().delete(to.name(), name));
     }
 
-    void run(TopicCopy topic) {
+    public void run(CopyFailures failures) {
         Map<String, BackupCut.Queue> present = byName(to);
         for (BackupCut.Queue queue : from.queueGroups()) {
             BackupCut.Queue known = present.get(queue.group().name());
-            topic.attempt("queue group " + queue.group().name(), () -> {
+            failures.attempt(to.name(), "queue group " + queue.group().name() + " of topic " + to.name(), () -> {
                 configure(queue.group(), known);
                 position(queue, known);
             });
@@ -64,14 +75,12 @@ record QueueCopy(HoldfastClient client, MirroredTopic from, MirroredTopic to) {
         return group.config().toBuilder().start(null).build();
     }
 
-    /** A promotion writes all positions, because another mirror may have changed some since they were read. */
     private void position(BackupCut.Queue queue, BackupCut.@Nullable Queue known) {
-        boolean isPromoting = to.status().role() == MirrorStatus.Role.PROMOTING;
+
         for (int p = 0; p < to.partitions().size(); p++) {
             BackupCut.QueuePosition position = queue.positions().get(p);
-            if (PartitionCopy.obstacle(from.partitions().get(p), to.partitions().get(p))
-                            .isEmpty()
-                    && (isPromoting
+            if (topic.fits(p)
+                    && (topic.isPromoting()
                             || (known != null
                                     && !isSame(position, known.positions().get(p))))) {
                 client.mirrors().copyPosition(to.status(), p, queue.group().name(), position);
@@ -79,7 +88,7 @@ record QueueCopy(HoldfastClient client, MirroredTopic from, MirroredTopic to) {
         }
     }
 
-    static boolean isSame(BackupCut.QueuePosition source, BackupCut.QueuePosition target) {
+    public static boolean isSame(BackupCut.QueuePosition source, BackupCut.QueuePosition target) {
         return source.floor() == target.floor()
                 && (source.deadLetterState().length == 0
                         || Arrays.equals(source.deadLetterState(), target.deadLetterState()))

@@ -1,4 +1,4 @@
-package io.holdfast.cli.backup;
+package io.holdfast.cli.copy;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -40,7 +40,7 @@ public final class Parallel {
     }
 
     /** Waits for a task, and throws its exception. */
-    static void await(Future<?> task) throws IOException {
+    public static void await(Future<?> task) throws IOException {
         try {
             task.get();
         } catch (ExecutionException e) {

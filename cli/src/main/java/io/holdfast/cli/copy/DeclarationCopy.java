@@ -1,4 +1,4 @@
-package io.holdfast.cli.mirror;
+package io.holdfast.cli.copy;
 
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
@@ -19,30 +19,35 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares the queues of mirrors, with their bindings, and with all exchanges of their namespaces, since any of these can lead to them. It
- * deletes only bindings that lead to these queues and to no others. For one round.
+ * Declares the queues of read-only topics, with their bindings, and with all exchanges of their namespaces, since any of these can lead to
+ * them. It deletes only bindings that a live original lacks, and that lead to these queues and to no others. For one pass.
  */
 final class DeclarationCopy {
     private final HoldfastClient client;
-    private final Notes notes;
-    private final Map<Name, TopicCopy> topics = new HashMap<>();
-    private final Map<String, TopicCopy> oneByNamespace = new HashMap<>();
+    private final CopyFailures failures;
+    private final Consumer<String> notes;
+    /** The topic of each queue. */
+    private final Map<Name, String> topics = new HashMap<>();
+    /** The topic that gets the failures of a namespace. */
+    private final Map<String, String> byNamespace = new HashMap<>();
+
     private final List<DeclaredQueue> wanted = new ArrayList<>();
     private final List<DeclaredQueue> present = new ArrayList<>();
 
-    DeclarationCopy(HoldfastClient client, List<TopicCopy> following, Notes notes) {
+    DeclarationCopy(HoldfastClient client, List<CopiedTopic> copies, CopyFailures failures, Consumer<String> notes) {
         this.client = client;
+        this.failures = failures;
         this.notes = notes;
-        for (TopicCopy topic : following) {
-            Lineage both = Objects.requireNonNull(topic.lineage());
-            present.addAll(declared(both.to()));
-            for (DeclaredQueue queue : declared(both.from())) {
+        for (CopiedTopic topic : copies) {
+            present.addAll(declared(topic.to()));
+            for (DeclaredQueue queue : declared(topic.from())) {
                 wanted.add(queue);
-                topics.put(Name.of(queue.declaration()), topic);
-                oneByNamespace.putIfAbsent(queue.declaration().namespace(), topic);
+                topics.put(Name.of(queue.declaration()), topic.name());
+                byNamespace.putIfAbsent(queue.declaration().namespace(), topic.name());
             }
         }
     }
@@ -54,38 +59,54 @@ final class DeclarationCopy {
                 .toList();
     }
 
-    void run(ExchangeAdmin source) {
-        if (wanted.isEmpty()) {
+    /** @param isWhole whether to copy the namespaces too that have none of the queues */
+    void run(Original original, boolean isWhole) {
+        Declarations from = isWhole || !wanted.isEmpty() ? original.declarations(wanted) : Declarations.none();
+        if (from.isEmpty()) {
             return;
         }
+        if (isWhole) {
+            from.namespaces().forEach(name -> byNamespace.putIfAbsent(name, CopyFailures.NO_TOPIC));
+        }
+        Declarations to = Declarations.of(client.exchanges(), present);
+        add(from, to);
+        if (original.isLive()) {
+            removeBindings(from, to);
+        }
+    }
+
+    private void add(Declarations from, Declarations to) {
         ExchangeAdmin cluster = client.exchanges();
-        Declarations to = Declarations.of(cluster, present);
-        Declarations from = Declarations.of(source, wanted).lasting();
-        Sets.difference(oneByNamespace.keySet(), to.namespaces())
+        Sets.difference(byNamespace.keySet(), to.namespaces()).stream()
+                .filter(name -> !name.equals(ExchangeAdmin.DEFAULT_NAMESPACE))
                 .forEach(name ->
-                        attempt(oneByNamespace.get(name), "namespace " + name, () -> cluster.declareNamespace(name)));
+                        attempt(byNamespace.get(name), "namespace " + name, () -> cluster.declareNamespace(name)));
         Sets.difference(from.exchanges().entrySet(), to.exchanges().entrySet())
                 .forEach(one -> attempt(
-                        oneByNamespace.get(one.getKey().namespace()),
+                        byNamespace.get(one.getKey().namespace()),
                         "exchange " + one.getKey(),
                         () -> cluster.declare(one.getValue())));
         for (DeclaredQueue queue : wanted) {
             Name name = Name.of(queue.declaration());
             if (!queue.declaration().equals(to.queues().get(name))) {
-                attempt(
-                        topics.get(name),
-                        "queue " + name,
-                        () -> client.backups().restoreQueue(queue.declaration(), queue.ownsTopic()));
+                attempt(topics.get(name), "queue " + name, () -> declare(queue));
             }
         }
         for (Binding binding : Sets.difference(from.bindings(), to.bindings())) {
             attempt(
-                    isToQueue(binding)
-                            ? topics.get(Name.destination(binding))
-                            : oneByNamespace.get(binding.namespace()),
+                    isToQueue(binding) ? topics.get(Name.destination(binding)) : byNamespace.get(binding.namespace()),
                     "the binding of " + Declarations.text(binding),
                     () -> cluster.bind(binding));
         }
+    }
+
+    /** Fails if its group was not copied. The queue would get a new one, with other settings. */
+    private void declare(DeclaredQueue queue) {
+        client.queueGroups().get(Objects.requireNonNull(queue.topic()), Objects.requireNonNull(queue.group()));
+        client.backups().restoreQueue(queue.declaration(), queue.ownsTopic());
+    }
+
+    private void removeBindings(Declarations from, Declarations to) {
         Multimap<Name, Binding> bySource = Multimaps.index(Sets.union(from.bindings(), to.bindings()), Name::source);
         Traverser<Binding> routes =
                 Traverser.forGraph(one -> isToQueue(one) ? List.of() : bySource.get(Name.destination(one)));
@@ -105,32 +126,32 @@ final class DeclarationCopy {
 
     /** @param queues to which this binding leads, which the source lacks */
     private void remove(Binding binding, List<Name> queues) {
-        List<TopicCopy> mirrors =
+        List<String> mirrors =
                 queues.stream().map(topics::get).filter(Objects::nonNull).toList();
         if (mirrors.isEmpty()) {
             return;
         }
         String what = "the binding of " + Declarations.text(binding);
         if (mirrors.size() < queues.size()) {
-            notes.once("the source lacks " + what + ". It stays, because it also leads to queues that are not copied");
+            notes.accept(
+                    "the source lacks " + what + ". It stays, because it also leads to queues that are not copied");
         } else if (mirrors.stream().allMatch(this::isStillReadOnly)) {
-            mirrors.get(0)
-                    .attempt("the removal of " + what, () -> client.exchanges().unbind(binding));
+            failures.attempt(
+                    mirrors.get(0),
+                    "the removal of " + what,
+                    () -> client.exchanges().unbind(binding));
         }
     }
 
     /** After a promotion during this round, the binding could be that of a client. */
-    private boolean isStillReadOnly(TopicCopy topic) {
-        return client.mirrors()
-                .describe(Objects.requireNonNull(topic.target()).name())
-                .status()
-                .isReadOnly();
+    private boolean isStillReadOnly(String topic) {
+        return client.mirrors().describe(topic).status().isReadOnly();
     }
 
-    /** @param topic gets a refusal as its problem; null if the change concerns no mirror */
-    private static void attempt(@Nullable TopicCopy topic, String what, Runnable change) {
+    /** @param topic null if the change concerns no copy */
+    private void attempt(@Nullable String topic, String what, Runnable change) {
         if (topic != null) {
-            topic.attempt(what, change);
+            failures.attempt(topic, what, change);
         }
     }
 }

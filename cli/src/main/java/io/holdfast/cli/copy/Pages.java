@@ -1,0 +1,71 @@
+package io.holdfast.cli.copy;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+import com.google.common.collect.Streams;
+import io.holdfast.client.ExportedPage;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.ScheduledPage;
+import io.holdfast.client.ScheduledRecord;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads long lists with one page in memory, and compares them. */
+public final class Pages {
+    private static final int SCHEDULED_RECORDS = 1000;
+
+    private Pages() {}
+
+    /** @param export returns the page for a token, which is empty for the first */
+    public static Stream<byte[]> of(Function<String, ExportedPage> export) {
+        return of(export, ExportedPage::nextPage, ExportedPage::items);
+    }
+
+    public static Stream<ScheduledRecord> scheduled(HoldfastClient cluster, String topic) {
+        return of(
+                token -> cluster.schedules().list(topic, token, SCHEDULED_RECORDS),
+                ScheduledPage::nextPage,
+                ScheduledPage::records);
+    }
+
+    private static <P, T> Stream<T> of(Function<String, P> read, Function<P, String> next, Function<P, List<T>> items) {
+        return Streams.stream(Iterators.concat(new AbstractIterator<Iterator<T>>() {
+            private @Nullable String token = "";
+
+            @Override
+            protected @Nullable Iterator<T> computeNext() {
+                if (token == null) {
+                    return endOfData();
+                }
+                P page = read.apply(token);
+                token = Strings.emptyToNull(next.apply(page));
+                return items.apply(page).iterator();
+            }
+        }));
+    }
+
+    /** Gets the items of two lists that have the same place in their order. */
+    interface Pair<T> {
+        /** An argument is null if its list has no such item. */
+        void accept(@Nullable T original, @Nullable T copy);
+    }
+
+    /** Walks two sorted lists side by side, and closes them. */
+    static <T> void match(Stream<T> originals, Stream<T> copies, Comparator<T> order, Pair<T> visitor) {
+        try (originals;
+                copies) {
+            PeekingIterator<T> from = Iterators.peekingIterator(originals.iterator());
+            PeekingIterator<T> to = Iterators.peekingIterator(copies.iterator());
+            while (from.hasNext() || to.hasNext()) {
+                int first = !from.hasNext() ? 1 : !to.hasNext() ? -1 : order.compare(from.peek(), to.peek());
+                visitor.accept(first <= 0 ? from.next() : null, first >= 0 ? to.next() : null);
+            }
+        }
+    }
+}

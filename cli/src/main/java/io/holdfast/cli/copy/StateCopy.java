@@ -1,0 +1,149 @@
+package io.holdfast.cli.copy;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.StreamBackups;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Gives read-only topics the {@link Part}s of their originals. It can be repeated. For one pass, and one thread. */
+public final class StateCopy {
+    /** From this level on, a cluster takes scheduled records with their ids, and lets a mirror replace sessions and retained messages. */
+    public static final int FEATURE_LEVEL = 4;
+
+    private final HoldfastClient client;
+    private final Original original;
+    private final List<CopiedTopic> topics;
+    private final Scope scope;
+    private final Consumer<String> notes;
+    private final CopyFailures failures = new CopyFailures();
+    private final Map<Part, Long> written = new EnumMap<>(Part.class);
+
+    /** How much of the original is copied. */
+    public enum Scope {
+        /** Some topics. */
+        TOPICS,
+        /** Also what belongs to no topic. */
+        CLUSTER,
+        /** The same, into a cluster that has no other topics. */
+        STANDBY
+    }
+
+    /** @param notes gets what an operator should know, although it is no failure */
+    public StateCopy(
+            HoldfastClient client, Original original, List<CopiedTopic> topics, Scope scope, Consumer<String> notes) {
+        this.client = client;
+        this.original = original;
+        this.topics = topics;
+        this.scope = scope;
+        this.notes = notes;
+    }
+
+    /** @throws HoldfastException if a cluster is not available */
+    public CopyFailures run(Collection<Part> parts) throws IOException {
+        try {
+            for (Part part : Part.values()) {
+                if (parts.contains(part) && (scope != Scope.TOPICS || !part.isOfCluster())) {
+                    Parallel.run(steps(part));
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return failures;
+    }
+
+    /** How many retained messages or sessions the cluster has taken. */
+    public long written(Part part) {
+        return written.getOrDefault(part, 0L);
+    }
+
+    private List<Parallel.Task> steps(Part part) {
+        SessionCopy sessions = new SessionCopy(client, original, topics, scope == Scope.STANDBY);
+        return switch (part) {
+            case GAPS -> once(part, this::copyGaps);
+            case FORMER_SUBJECTS -> forEachTopic(part, this::copyFormerSubjects);
+            case SCHEDULED -> forEachTopic(part, topic -> ScheduleCopy.run(client, original, topic));
+            case RETAINED -> once(part, () -> written.put(part, sessions.retained()));
+            case SESSIONS -> once(part, () -> written.put(part, sessions.sessions()));
+            case QUEUE_GROUPS -> forEachTopic(part, topic -> new QueueCopy(client, topic).run(failures));
+            case SNAPSHOTS -> once(part, () -> new SnapshotCopy(client, original, failures).run(topics));
+            case DECLARATIONS ->
+                once(
+                        part,
+                        () -> new DeclarationCopy(client, topics, failures, notes)
+                                .run(original, scope != Scope.TOPICS));
+            case OFFSETS ->
+                once(
+                        part,
+                        () -> new OffsetCopy(client, topics, failures, notes)
+                                .run(original.offsets(), scope != Scope.TOPICS));
+            case UNRELAYED -> forEachTopic(part, this::copyUnrelayed);
+        };
+    }
+
+    private List<Parallel.Task> once(Part part, Runnable step) {
+        return List.of(() -> failures.attempt(CopyFailures.NO_TOPIC, part.toString(), step));
+    }
+
+    private List<Parallel.Task> forEachTopic(Part part, Consumer<CopiedTopic> step) {
+        return topics.stream()
+                .<Parallel.Task>map(topic -> () -> failures.attempt(
+                        topic.name(), "the " + part + " of topic " + topic.name(), () -> step.accept(topic)))
+                .toList();
+    }
+
+    /** For topics that have all their records. */
+    private void copyGaps() {
+        Map<Long, CopiedTopic> streams = topics.stream()
+                .filter(topic -> topic.to().status().topic().config().stream() != null)
+                .collect(Collectors.toMap(topic -> topic.from().status().topic().id(), topic -> topic));
+        try (Stream<byte[]> all = original.gaps(streams.values().stream()
+                .map(topic -> topic.from().status().topic())
+                .toList())) {
+            all.forEach(gaps -> {
+                CopiedTopic topic = streams.get(StreamBackups.topicId(gaps));
+                if (topic != null) {
+                    failures.attempt(
+                            topic.name(),
+                            "the " + Part.GAPS + " of topic " + topic.name(),
+                            () -> client.backups()
+                                    .streams()
+                                    .copyGaps(topic.name(), topic.to().status().epoch(), gaps));
+                }
+            });
+        }
+    }
+
+    /** Scheduled and unrelayed records need them to reach their queues. */
+    private void copyFormerSubjects(CopiedTopic topic) {
+        Map<String, Long> former = topic.from().formerSubjects();
+        if (!topic.to().formerSubjects().keySet().containsAll(former.keySet())) {
+            client.backups().cuts().restoreFormerSubjects(topic.name(), former);
+        }
+    }
+
+    /** After a failure, a queue or a binding may be missing, and would never get these records. */
+    private void copyUnrelayed(CopiedTopic topic) {
+        List<MirroredTopic.Partition> partitions = topic.from().partitions();
+        for (int p = 0; p < partitions.size(); p++) {
+            List<Long> ranges = partitions.get(p).unrelayed();
+            if (ranges.isEmpty()) {
+                continue;
+            }
+            if (!failures.all().isEmpty()) {
+                failures.add(
+                        topic.name(), "the " + Part.UNRELAYED + " in topic " + topic.name(), "they wait for the rest");
+                return;
+            }
+            client.backups().cuts().restoreUnrelayed(topic.to().status().partition(p), ranges);
+        }
+    }
+}

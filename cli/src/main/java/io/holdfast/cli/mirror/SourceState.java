@@ -1,0 +1,144 @@
+package io.holdfast.cli.mirror;
+
+import com.google.common.collect.Sets;
+import io.holdfast.cli.copy.CopiedTopic;
+import io.holdfast.cli.copy.CopyFailures;
+import io.holdfast.cli.copy.Original;
+import io.holdfast.cli.copy.Pages;
+import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.StateCopy;
+import io.holdfast.cli.declare.Declarations;
+import io.holdfast.client.BackupCut;
+import io.holdfast.client.DeclaredQueue;
+import io.holdfast.client.GroupSnapshot;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.Topic;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The source of a mirror as an {@link Original}. Kafka has only offsets. Any thread. */
+record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes) implements Original {
+    private static final Set<Part> OF_LEVEL_FOUR = EnumSet.of(Part.SCHEDULED, Part.RETAINED, Part.SESSIONS);
+
+    /** Copies those of the parts that the source has, and that the target can take. */
+    CopyFailures copy(List<CopiedTopic> topics, Set<Part> parts) throws IOException {
+        if (topics.isEmpty()) {
+            return new CopyFailures();
+        }
+        Set<Part> possible = source.client() == null
+                ? EnumSet.of(Part.OFFSETS)
+                : Collections.disjoint(parts, OF_LEVEL_FOUR) || hasLevelFour()
+                        ? parts
+                        : Sets.difference(parts, OF_LEVEL_FOUR);
+        return new StateCopy(target, this, topics, scope(parts), notes::once).run(Sets.intersection(parts, possible));
+    }
+
+    boolean hasLevelFour() {
+        return target.cluster().describe().featureLevel() >= StateCopy.FEATURE_LEVEL;
+    }
+
+    private StateCopy.Scope scope(Set<Part> parts) throws IOException {
+        if (source.client() == null || !choice.isWhole()) {
+            return StateCopy.Scope.TOPICS;
+        }
+        String prefix = source.clusterId() + "/";
+        boolean isStandby = parts.stream().anyMatch(Part::isOfCluster)
+                && target.mirrors().list().stream()
+                        .allMatch(one -> one.isReadOnly() && one.source().startsWith(prefix));
+        return isStandby ? StateCopy.Scope.STANDBY : StateCopy.Scope.CLUSTER;
+    }
+
+    /** A line for each kind of thing that a planned promotion leaves at the source. */
+    List<String> leftOut() {
+        if (source.client() == null) {
+            return List.of(
+                    "left out: users and permissions, the state of producers, and the positions of share groups");
+        }
+        List<String> lines = new ArrayList<>(List.of("left out: " + Part.NEVER_COPIED));
+        if (!hasLevelFour()) {
+            lines.add(
+                    "left out: the retained messages and sessions of MQTT, and the ids of scheduled records. To keep them, run holdfast cluster upgrade on the target");
+        } else if (!choice.isWhole()) {
+            lines.add(
+                    "left out: the retained messages and sessions of MQTT, and the namespaces and consumer groups that use none of the topics. They come only with the pattern '*'");
+        }
+        return lines;
+    }
+
+    private HoldfastClient cluster() {
+        return Objects.requireNonNull(source.client());
+    }
+
+    @Override
+    public boolean isLive() {
+        return true;
+    }
+
+    @Override
+    public Stream<byte[]> gaps(List<Topic> streams) {
+        return streams.stream()
+                .flatMap(
+                        stream -> Pages.of(page -> cluster().backups().streams().exportGaps(stream, page)));
+    }
+
+    @Override
+    public Stream<ScheduledRecord> scheduled(MirroredTopic topic) {
+        String ofThisTopic = "-" + topic.status().topic().id();
+        return Pages.scheduled(cluster(), topic.name()).filter(one -> one.id().endsWith(ofThisTopic));
+    }
+
+    @Override
+    public Stream<byte[]> retained() {
+        return Pages.of(cluster().backups()::exportRetained);
+    }
+
+    @Override
+    public Stream<byte[]> sessions() {
+        return Pages.of(cluster().backups()::exportSessions);
+    }
+
+    /** Also those whose mirrors are promoted, or have a problem. */
+    @Override
+    public List<Long> topicIds() {
+        String prefix = cluster().cluster().describe().id() + "/";
+        return target.mirrors().list().stream()
+                .map(MirrorStatus::source)
+                .filter(identity -> identity.startsWith(prefix))
+                .map(identity -> Long.valueOf(identity.substring(prefix.length())))
+                .toList();
+    }
+
+    @Override
+    public List<GroupSnapshot> snapshots() {
+        return cluster().backups().snapshots();
+    }
+
+    @Override
+    public List<byte[]> states(GroupSnapshot snapshot) {
+        return cluster().backups().exportSnapshot(snapshot.name());
+    }
+
+    @Override
+    public Declarations declarations(List<DeclaredQueue> queues) {
+        return Declarations.of(cluster().exchanges(), queues).lasting();
+    }
+
+    @Override
+    public List<BackupCut.Offsets> offsets() {
+        try {
+            return source.offsets(notes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.holdfast.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.CancelResult;
+import io.holdfast.client.GroupSnapshot;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.node.Node;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a promoted mirror has besides its records and groups. */
+@Tag("ci")
+class PromotedStateTest {
+    private static final Instant LATER = Instant.now().plus(Duration.ofDays(1));
+
+    private Site main;
+    private Site standby;
+
+    private record Site(String host, Node node, HoldfastClient client) {
+        static Site start(Path data) throws Exception {
+            String host = OneNode.newHost();
+            Node node = OneNode.start(data, host, MqttWire.SETTING);
+            HoldfastClient client = HoldfastClient.connect(node.address());
+            await(() -> client.cluster().describe().featureLevel() >= 4);
+            return new Site(host, node, client);
+        }
+
+        CommandRun run(String line) {
+            CommandRun run = CommandRun.of((line + " -a " + node.address()).split(" "));
+            assertThat(run.code()).as(run.err()).isZero();
+            return run;
+        }
+
+        /** Creates the mirrors, and promotes them. */
+        CommandRun takeOver(Site source, String topics) throws Exception {
+            mirror(source, topics, () -> client.mirrors().known().stream().anyMatch(MirrorStatus::isReadOnly));
+            return run("mirror promote --quiet-time 1ms --from " + source.node.address() + " " + topics);
+        }
+
+        void mirror(Site source, String topics, Callable<Boolean> until) throws Exception {
+            Thread mirror = new Thread(
+                    () -> Main.execute("mirror", "run", topics, "--from", source.node.address(), "-a", node.address()));
+            mirror.start();
+            try {
+                await(until);
+            } finally {
+                await(() -> {
+                    mirror.interrupt();
+                    return !mirror.isAlive();
+                });
+            }
+        }
+
+        void retain(String name, String text) throws IOException {
+            try (MqttWire wire = new MqttWire(host)) {
+                wire.ask(StoredSessions.connect("writer").build());
+                wire.ask(StoredSessions.message(name, text, MqttQoS.AT_LEAST_ONCE)
+                        .retained(true)
+                        .build());
+                wire.leave(MqttMessageBuilders.disconnect().build());
+            }
+        }
+
+        List<String> retained() {
+            return client.retained().list(">", "", 0).messages().stream()
+                    .map(one -> one.path() + " " + one.message().text())
+                    .toList();
+        }
+
+        String schedule(String subject, Instant time) {
+            try (Producer producer = client.newProducer()) {
+                return producer.send(ProducerRecord.of("ticks", null, subject.getBytes(UTF_8))
+                                .withSubject(subject)
+                                .withDeliverAt(time))
+                        .join()
+                        .scheduleId();
+            }
+        }
+
+        List<String> scheduled() {
+            return client.schedules().list("ticks", "", 100).records().stream()
+                    .map(one -> new String(one.record().value(), UTF_8))
+                    .toList();
+        }
+    }
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        main = Site.start(data.resolve("main"));
+        standby = Site.start(data.resolve("standby"));
+    }
+
+    @AfterEach
+    void stop() {
+        for (Site site : List.of(main, standby)) {
+            site.client.close();
+            site.node.close();
+        }
+    }
+
+    @Test
+    void shouldContinueSessionsThatHaveMovedOnSinceTheMirrorHasCopiedThem() throws Exception {
+        StoredSessions sessions = new StoredSessions(main.client, main.host);
+        sessions.writeFirst();
+        main.retain("gone/soon", "x");
+        standby.mirror(
+                main,
+                "*",
+                () -> standby.client.backups().exportSessions("").items().size() == 3);
+        sessions.writeSecond();
+        main.client.retained().delete("gone.soon");
+        main.client.sessions().delete("writer");
+
+        assertThat(standby.takeOver(main, "*").err())
+                .contains("left out: users")
+                .doesNotContain("retained");
+
+        assertThat(standby.client.backups().exportSessions("").items()).hasSize(2);
+        new StoredSessions(standby.client, standby.host).assertSessionsContinue();
+    }
+
+    @Test
+    void shouldKeepScheduleIdsAndSnapshotsThereAndBack() throws Exception {
+        main.client
+                .topics()
+                .create(
+                        "ticks",
+                        TopicConfig.builder().subjects("tick.>", "tock.>").build());
+        main.client
+                .queueGroups()
+                .create("ticks", "clock", QueueGroupConfig.builder().build());
+        main.client.snapshots().create("deleted", "ticks", "clock");
+        String cancelled = main.schedule("tick.cancelled", LATER);
+        String first = main.schedule("tick.first", LATER.plusSeconds(2));
+        main.schedule("tock.former", LATER.plusSeconds(1));
+        main.client.topics().update("ticks", config -> config.subjects("tick.>"));
+        standby.mirror(main, "ticks", () -> !standby.client.snapshots().list().isEmpty());
+        main.client.schedules().cancel("ticks", List.of(cancelled));
+        main.client.snapshots().delete("deleted");
+        main.client.snapshots().create("kept", "ticks", "clock");
+
+        assertThat(standby.takeOver(main, "ticks").err()).contains("only with the pattern '*'");
+
+        assertThat(standby.scheduled()).containsExactly("tock.former", "tick.first");
+        assertThat(standby.client.mirrors().describe("ticks").formerSubjects()).containsOnlyKeys("tock.>");
+        assertThat(standby.client.snapshots().list()).map(GroupSnapshot::name).containsExactly("kept");
+        String second = standby.schedule("tick.second", LATER);
+
+        main.takeOver(standby, "ticks");
+
+        assertThat(main.scheduled()).containsExactly("tick.second", "tock.former", "tick.first");
+        assertThat(main.client.schedules().cancel("ticks", List.of(first, second)))
+                .allMatch(CancelResult::isCancelled);
+        assertThat(main.scheduled()).containsExactly("tock.former");
+    }
+
+    @Test
+    void shouldHaveWhatTheMirrorHasCopiedAfterAForcedPromotion() throws Exception {
+        main.client
+                .topics()
+                .create("ticks", TopicConfig.builder().subjects("tick.>").build());
+        String id = main.schedule("tick.a", LATER);
+        main.retain("door", "open");
+        main.retain("lamp", "old");
+        standby.retain("lamp", "newer");
+        standby.retain("own", "stays");
+        standby.mirror(
+                main,
+                "*",
+                () -> standby.retained().size() == 3 && !standby.scheduled().isEmpty());
+
+        assertThat(standby.run("mirror promote * --force").err())
+                .contains("last pass", "records that wait for bound queues");
+
+        assertThat(standby.retained()).containsExactly("door open", "lamp newer", "own stays");
+        assertThat(standby.client.schedules().cancel("ticks", List.of(id))).allMatch(CancelResult::isCancelled);
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            Thread.sleep(20);
+        }
+    }
+}
