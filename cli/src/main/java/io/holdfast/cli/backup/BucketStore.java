@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkRequest;
-import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.Context;
@@ -25,9 +24,6 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
-import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -98,7 +94,7 @@ final class BucketStore implements BackupStore {
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
         }
         try {
-            Optional<Region> region = configuredRegion();
+            Optional<Region> region = AwsSettings.region();
             if (region.isPresent() || endpoint != null) { // otherwise the SDK asks the machine of AWS that it runs on
                 builder.region(region.orElse(Region.US_EAST_1));
             }
@@ -107,19 +103,6 @@ final class BucketStore implements BackupStore {
             throw new ConfigException(this + ": " + e.getMessage());
         }
         local = Files.createTempDirectory("holdfast-backup-");
-    }
-
-    /** The region as AWS tools find it: in the environment, then in the profile. */
-    private static Optional<Region> configuredRegion() {
-        return SdkSystemSetting.AWS_REGION
-                .getStringValue()
-                .filter(name -> !name.isBlank())
-                .or(() ->
-                        Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION")).filter(name -> !name.isBlank()))
-                .or(() -> ProfileFile.defaultProfileFile()
-                        .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
-                        .flatMap(profile -> profile.property(ProfileProperty.REGION)))
-                .map(Region::of);
     }
 
     private interface Call<T> {
@@ -143,11 +126,7 @@ final class BucketStore implements BackupStore {
             throw new IOException(this + name + ": " + said + " (" + e.statusCode() + ")", e);
         } catch (SdkException e) {
             if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) { // a long list follows
-                boolean hasSource = System.getenv("AWS_ROLE_ARN") != null || System.getenv("AWS_PROFILE") != null;
-                throw new ConfigException("no credentials for " + this + ": "
-                        + (hasSource
-                                ? e.getMessage()
-                                : "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"));
+                throw new ConfigException("no credentials for " + this + ": " + AwsSettings.adviceOnCredentials(String.valueOf(e.getMessage())));
             }
             throw new IOException(this + name + ": " + e.getMessage(), e);
         }

@@ -24,7 +24,7 @@ final class PlaceOptions {
             paramLabel = "URL",
             description =
                     "Address of an S3-compatible server. Default: $AWS_ENDPOINT_URL_S3, then $AWS_ENDPOINT_URL, then"
-                            + " AWS. Credentials are found as by AWS tools, such as in $AWS_ACCESS_KEY_ID.")
+                            + " endpoint_url of the profile, then AWS. Credentials are found as by AWS tools, such as in $AWS_ACCESS_KEY_ID.")
     private @Nullable URI endpoint;
 
     @Option(
@@ -67,7 +67,6 @@ final class PlaceOptions {
     }
 
     private @Nullable URI endpoint() {
-        String text = System.getenv().getOrDefault("AWS_ENDPOINT_URL_S3", System.getenv("AWS_ENDPOINT_URL"));
-        return endpoint != null || text == null ? endpoint : URI.create(text);
+        return endpoint != null ? endpoint : AwsSettings.endpoint().orElse(null);
     }
 }

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Folders and buckets as volumes, consoles and other stores than Amazon's provide them. */
@@ -165,6 +167,49 @@ class BackupPlacesTest {
 
     @Test
     void shouldUseTheRoleOfAServiceAccountAndTheRegionOfTheProfile() throws Exception {
+        String printed = list(
+                "[default]\nregion = eu-north-1\n",
+                Map.of(
+                        "AWS_ENDPOINT_URL_STS", bucket.endpoint().toString(),
+                        "AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/made-up",
+                        "AWS_WEB_IDENTITY_TOKEN_FILE", file("token", "made-up")),
+                "--s3-endpoint",
+                bucket.endpoint().toString());
+
+        assertThat(printed).contains("contains no backups");
+        assertThat(bucket.authorizations)
+                .isNotEmpty()
+                .allSatisfy(header -> assertThat(header).contains(FakeBucket.ROLE_KEY, "/eu-north-1/s3/"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"endpoint_url = %s", "services = own\n[services own]\ns3 =\n  endpoint_url = %s"})
+    void shouldUseTheEndpointOfTheProfile(String lines) throws Exception {
+        String profile = "[default]\naws_access_key_id = made-up\naws_secret_access_key = made-up\n";
+
+        assertThat(list(profile + lines.formatted(bucket.endpoint()) + "\n", Map.of()))
+                .contains("contains no backups");
+    }
+
+    @Test
+    void shouldSayHowToUseAProfileForSingleSignOn() throws Exception {
+        String config = """
+                [profile work]
+                sso_session = made-up
+                sso_account_id = 000000000000
+                sso_role_name = made-up
+                [sso-session made-up]
+                sso_region = us-east-1
+                sso_start_url = %s
+                """.formatted(bucket.endpoint());
+
+        assertThat(list(config, Map.of("AWS_PROFILE", "work"), "--s3-endpoint=" + bucket.endpoint()))
+                .contains("profile work needs aws sso login", "export-credentials --profile work")
+                .hasLineCount(1);
+    }
+
+    /** Lists the backups in a process of its own, which has only these settings of AWS. */
+    private String list(String config, Map<String, String> variables, String... options) throws Exception {
         Path output = folder.resolve("output");
         ProcessBuilder command = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -174,27 +219,19 @@ class BackupPlacesTest {
                         Main.class.getName(),
                         "backup",
                         "list",
-                        "s3://b/main",
-                        "--s3-endpoint",
-                        bucket.endpoint().toString())
+                        "s3://b/main")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
+        command.command().addAll(List.of(options));
         command.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        command.environment().putAll(variables);
         command.environment()
                 .putAll(Map.of(
                         "AWS_EC2_METADATA_DISABLED", "true",
-                        "AWS_ENDPOINT_URL_STS", bucket.endpoint().toString(),
-                        "AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/made-up",
-                        "AWS_WEB_IDENTITY_TOKEN_FILE", file("token", "made-up"),
                         "AWS_SHARED_CREDENTIALS_FILE", file("credentials", ""),
-                        "AWS_CONFIG_FILE", file("config", "[default]\nregion = eu-north-1\n")));
-
+                        "AWS_CONFIG_FILE", file("config", config)));
         command.start().waitFor();
-
-        assertThat(Files.readString(output)).contains("contains no backups");
-        assertThat(bucket.authorizations)
-                .isNotEmpty()
-                .allSatisfy(header -> assertThat(header).contains(FakeBucket.ROLE_KEY, "/eu-north-1/s3/"));
+        return Files.readString(output);
     }
 
     private String file(String name, String content) throws IOException {
