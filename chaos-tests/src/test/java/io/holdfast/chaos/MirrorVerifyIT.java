@@ -217,6 +217,19 @@ class MirrorVerifyIT {
         assertThat(differences("many").lines()).hasSize(101).last().asString().contains("the first 100");
     }
 
+    @Test
+    void shouldDescribeATopicAlthoughManyPartitionsDoNotAnswerInTime() throws IOException {
+        EmbeddedCluster cluster = EmbeddedCluster.start(3, List.of());
+        try (MirrorSite site = new MirrorSite(cluster)) {
+            site.client().topics().create("wide", 200, 1);
+            cluster.stop(3);
+
+            assertThat(site.client().mirrors().describe("wide").partitions())
+                    .hasSize(200)
+                    .anyMatch(one -> !one.problem().isEmpty());
+        }
+    }
+
     private static String differences(String topics) {
         return target.run(1, "mirror verify --wait 1ms --from " + source.address() + " " + topics);
     }

@@ -2,6 +2,7 @@ package io.holdfast.bench.peer;
 
 import com.google.common.base.Stopwatch;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -38,7 +40,7 @@ record MirrorLoad(String topic, int partitions, int megabytes) {
                         given.get("tool"),
                         ProcessHandle.of(Long.parseLong(given.get("pid"))).orElseThrow());
             } else {
-                client.topics().delete(load.topic);
+                load.delete(client);
             }
         }
     }
@@ -77,16 +79,14 @@ record MirrorLoad(String topic, int partitions, int megabytes) {
     private void watch(HoldfastClient client, String tool, ProcessHandle copier) throws Exception {
         Stopwatch time = Stopwatch.createStarted();
         long first = 0;
+        long[] ends = new long[partitions];
         for (long copied = 0; copied < records(); ) {
             if (!copier.isAlive() || time.elapsed().compareTo(PATIENCE) > 0) {
                 throw new IllegalStateException(tool + " has copied only " + copied + " records");
             }
-            Thread.sleep(250 + partitions);
-            copied = client.topics().list(topic).isEmpty()
-                    ? 0
-                    : client.mirrors().describe(topic).partitions().stream()
-                            .mapToLong(MirroredTopic.Partition::end)
-                            .sum();
+            Thread.sleep(250 + 4L * partitions);
+            updateEnds(client, ends);
+            copied = LongStream.of(ends).sum();
             if (first == 0 && copied > 0) {
                 first = copied;
                 time.reset().start();
@@ -108,5 +108,41 @@ record MirrorLoad(String topic, int partitions, int megabytes) {
                 (records() - first) * RECORD_BYTES / 1e3 / time.elapsed().toMillis(),
                 Long.parseLong(peak.replaceAll("\\D", "")) / 1_000,
                 copier.info().totalCpuDuration().orElseThrow().toSeconds());
+    }
+
+    /** A partition that does not answer in time keeps its last known end. */
+    private void updateEnds(HoldfastClient client, long[] ends) {
+        patiently(() -> {
+            if (!client.topics().list(topic).isEmpty()) {
+                List<MirroredTopic.Partition> described =
+                        client.mirrors().describe(topic).partitions();
+                for (int p = 0; p < described.size(); p++) {
+                    ends[p] = Math.max(ends[p], described.get(p).end());
+                }
+            }
+        });
+    }
+
+    private void delete(HoldfastClient client) {
+        patiently(() -> {
+            if (!client.topics().list(topic).isEmpty()) {
+                client.topics().delete(topic);
+            }
+        });
+    }
+
+    /** The copy overloads the nodes on purpose. */
+    private static void patiently(Runnable calls) {
+        Stopwatch time = Stopwatch.createStarted();
+        while (true) {
+            try {
+                calls.run();
+                return;
+            } catch (HoldfastException e) {
+                if (!e.isRetryable() || time.elapsed().compareTo(PATIENCE) > 0) {
+                    throw e;
+                }
+            }
+        }
     }
 }

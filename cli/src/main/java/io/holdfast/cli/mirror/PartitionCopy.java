@@ -50,7 +50,9 @@ final class PartitionCopy {
         isClose = false;
         String obstacle = obstacle(source, target);
         if (!obstacle.isEmpty()) {
-            stop();
+            if (!source.problem().isEmpty() || target.problem().isEmpty()) { // a busy target can still take records
+                stop();
+            }
             problem = obstacle;
             return;
         }

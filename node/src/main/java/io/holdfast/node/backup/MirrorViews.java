@@ -1,6 +1,8 @@
 package io.holdfast.node.backup;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.metadata.Topics;
@@ -29,6 +31,7 @@ import io.holdfast.v1.ConsumerGroupCut;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.DescribeMirrorRequest;
 import io.holdfast.v1.DescribeMirrorResponse;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ExportOffsetsRequest;
 import io.holdfast.v1.ExportOffsetsResponse;
 import io.holdfast.v1.MirrorPartition;
@@ -43,6 +46,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Tells a mirror what a topic and its groups have. Unlike a cut, it pauses nothing, and a partition can be missing. Any thread. */
@@ -68,7 +73,7 @@ final class MirrorViews {
         return EachPartition.run(
                         Stream.of(topic),
                         node.executor(),
-                        partition -> inspect(
+                        partition -> inspectInTime(
                                         own,
                                         InspectPartitionRequest.newBuilder()
                                                 .setTopicId(partition.topicId())
@@ -84,6 +89,22 @@ final class MirrorViews {
                                         .build())
                                 .thenAccept(answer -> answers.put(partition.partition(), answer)))
                 .thenApplyAsync(ok -> response(image, topic, groups, answers.values()), node.executor());
+    }
+
+    /** A replica that waits for its activation does not look at the deadline. After the deadline, no further partition is asked. */
+    private CompletableFuture<InspectPartitionResponse> inspectInTime(
+            RequestContext context, InspectPartitionRequest request) {
+        return FutureFailures.caught(() -> {
+            long leftNanos = context.left().toNanos();
+            return inspect(context, request)
+                    .orTimeout(leftNanos, TimeUnit.NANOSECONDS)
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                            FutureFailures.of(failure) instanceof TimeoutException
+                                    ? Refusal.of(
+                                            ErrorReason.ERROR_REASON_DEADLINE_EXPIRED,
+                                            "try again later: the partition has not answered in time")
+                                    : failure));
+        });
     }
 
     private DescribeMirrorResponse response(
