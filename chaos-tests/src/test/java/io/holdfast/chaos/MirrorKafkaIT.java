@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.RestoredBatch;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,14 +21,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -84,6 +89,7 @@ class MirrorKafkaIT {
             load(kafka, "orders", sent, () -> site.records("orders").stream().anyMatch(one -> one.partition() == 2));
             site.run(0, "mirror promote orders --quiet-time 1s --from-kafka " + kafka);
         }
+        assertThat(site.run(0, "mirror verify orders --from-kafka " + kafka)).contains(sent.size() + " records");
         assertThat(log(holdfast, "orders")).hasSameSizeAs(sent).isEqualTo(log(kafka, "orders"));
         assertThat(site.client().topics().get("orders").config().retainFor()).hasHours(2);
 
@@ -142,8 +148,9 @@ class MirrorKafkaIT {
         try (var producer = producer(kafka, Map.of("compression.type", "zstd"))) {
             IntStream.range(0, 300).forEach(i -> producer.send(new ProducerRecord<>("packed", "x".repeat(1_000))));
         }
-        try (var mirror = site.mirror("--from-kafka " + kafka + " packed")) {
+        try (var mirror = site.mirror("--compression none --from-kafka " + kafka + " packed")) {
             await("the records", PATIENCE, () -> site.records("packed").size() == 300);
+            site.run(0, "mirror verify packed --wait 3m --from-kafka " + kafka);
         }
         String promote = "mirror promote packed --quiet-time 1ms --from-kafka " + kafka;
 
@@ -152,6 +159,61 @@ class MirrorKafkaIT {
         assertThat(site.records("packed")).hasSize(300);
 
         site.run(0, promote + " --apply-retention");
+        await("retention", PATIENCE, () -> site.records("packed").size() < 300);
+        assertThat(site.run(1, "mirror verify packed --from-kafka " + kafka)).contains("start: offset 0 at the source");
+    }
+
+    @Test
+    void shouldNotPromoteOldTimestampsThatKafkaKeepsInANewSegment() throws Exception {
+        create("backfill", 1, Map.of());
+        try (var producer = producer(kafka, Map.of("compression.type", "lz4"))) {
+            long old = System.currentTimeMillis() - 7_200_000;
+            producer.send(new ProducerRecord<>("backfill", 0, old, null, "old")).get();
+            producer.send(new ProducerRecord<>("backfill", "new")).get();
+        }
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, "backfill"),
+                        List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "3600000"), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        try (var mirror = site.mirror("--from-kafka " + kafka + " backfill")) {
+            await("the records", PATIENCE, () -> site.values("backfill").contains("new"));
+            await("the limit", PATIENCE, () -> site.client().topics().get("backfill").config().retainFor().toHours() == 1);
+        }
+
+        assertThat(site.run(1, "mirror promote backfill --plan --from-kafka " + kafka))
+                .contains("would delete up to 1 records", "retention.ms");
+    }
+
+    @Test
+    void shouldKeepTheCompressionOfEachBatchAndNameWhatItLeavesOut() throws Exception {
+        create("codecs", 1, Map.of("retention.bytes", "100000"));
+        create("__codecs", 1, Map.of());
+        List<String> codecs = List.of("gzip", "snappy", "lz4", "zstd", "none");
+        for (String codec : codecs) {
+            try (var producer = producer(kafka, Map.of("compression.type", codec))) {
+                producer.send(new ProducerRecord<>("codecs", "x".repeat(codec.equals("none") ? 10 : 200_000)));
+            }
+        }
+        try (var mirror = site.mirror("--from-kafka " + kafka + " codecs")) {
+            await("the records", PATIENCE, () -> site.records("codecs").size() == codecs.size());
+        }
+        String topics = " codecs --from-kafka " + kafka;
+        String others = admin.listTopics().names().get().stream()
+                .filter(name -> !name.endsWith("codecs"))
+                .map(name -> " --except " + name)
+                .collect(Collectors.joining());
+
+        assertThat(site.client()
+                        .backups()
+                        .read(io.holdfast.client.TopicPartition.of("codecs", 0), 0, Long.MAX_VALUE, 1 << 20)
+                        .batches())
+                .extracting(one -> new RecordBatch(one.bytes()).compression().name())
+                .containsExactly("GZIP", "SNAPPY", "LZ4", "ZSTD", "NONE");
+        assertThat(site.run(0, "mirror run --plan * --from-kafka " + kafka + others))
+                .contains("topic __codecs is left out");
+        assertThat(site.run(0, "mirror promote --quiet-time 1ms" + topics)).contains("with all records");
+        assertThat(site.run(0, "mirror verify" + topics)).contains("5 records: no differences");
     }
 
     @Test
@@ -186,6 +248,7 @@ class MirrorKafkaIT {
             assertThatThrownBy(producer.send(new ProducerRecord<>("stock", "key", "own"))::get)
                     .hasMessageContaining("read-only mirror");
         }
+        site.run(0, "mirror verify stock --wait 1ms --from-kafka " + kafka);
         assertThat(log(holdfast, "stock")).isSubsetOf(before).containsAll(log(kafka, "stock"));
         assertThat(site.client().topics().get("stock").config().compaction()).isNotNull();
     }

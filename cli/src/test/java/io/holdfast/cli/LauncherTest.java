@@ -79,6 +79,15 @@ class LauncherTest {
     }
 
     @Test
+    void shouldAddTheJarsOfTheOperatorAfterItsOwn() throws Exception {
+        Files.createFile(home.resolve("lib/own.jar"));
+        Path seen = launch("mirror run", Map.of("HOLDFAST_CLASSPATH", "/my jars/*:/login.jar"));
+
+        assertThat(Files.readAllLines(seen.resolve("arguments")))
+                .containsSequence("-cp", home.resolve("lib/own.jar") + ":/my jars/*:/login.jar");
+    }
+
+    @Test
     void shouldLeaveAloneWhatIsOpen() throws Exception {
         Path seen = run("", Map.of());
         for (String stream : List.of("0", "1", "2")) {

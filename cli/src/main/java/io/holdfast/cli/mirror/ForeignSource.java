@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Presents Kafka's topics and groups as those of Holdfast. */
@@ -32,6 +31,8 @@ final class ForeignSource implements MirrorSource {
 
     /** Numbers that stand for the names of topics. */
     private final Map<String, Long> ids = new HashMap<>();
+
+    private @Nullable List<String> blindSpots;
 
     ForeignSource(ForeignCluster cluster) {
         this.cluster = cluster;
@@ -48,7 +49,6 @@ final class ForeignSource implements MirrorSource {
 
     @Override
     public DescribedTopics describe(TopicChoice choice, Notes notes) throws IOException {
-        notes.once("Kafka lists only the topics and groups that this user may describe. Others are not copied");
         DescribedTopics topics = new DescribedTopics();
         for (ForeignCluster.Log log : cluster.describe(name -> isChosen(choice, name, notes))) {
             log.notes().forEach(note -> notes.once("topic " + log.name() + ": " + note));
@@ -58,6 +58,10 @@ final class ForeignSource implements MirrorSource {
                 topics.failures().put(log.name(), log.problem());
             }
         }
+        if (blindSpots == null) {
+            blindSpots = cluster.blindSpots();
+        }
+        blindSpots.forEach(notes::once);
         return topics;
     }
 
@@ -126,10 +130,7 @@ final class ForeignSource implements MirrorSource {
 
     @Override
     public Set<String> activeGroups() throws IOException {
-        return cluster.groups().stream()
-                .filter(ForeignCluster.Group::hasMembers)
-                .map(ForeignCluster.Group::name)
-                .collect(Collectors.toSet());
+        return cluster.activeGroups();
     }
 
     @Override
@@ -154,7 +155,7 @@ final class ForeignSource implements MirrorSource {
 
     /** Kafka's retention counts from the timestamps. A record without one must not look older than it is. */
     private static long appendMs(ByteBuffer batch) {
-        long timestampMs = new RecordBatch(batch).maxTimestampMs();
+        long timestampMs = new RecordBatch(batch).largestTimestampMs();
         return timestampMs < 0 ? WallClock.millis() : Math.min(timestampMs, WallClock.millis());
     }
 

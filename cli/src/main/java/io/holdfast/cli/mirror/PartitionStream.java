@@ -30,6 +30,9 @@ final class PartitionStream {
     private boolean hasStored;
     private @Nullable String failure;
 
+    /** It becomes the failure once the earlier records are stored. */
+    private @Nullable String lastRefusal;
+
     PartitionStream(
             MirrorAdmin cluster, Executor senders, MirroredTopic target, int partition, long end, SourceCheck check) {
         this.cluster = cluster;
@@ -53,7 +56,7 @@ final class PartitionStream {
 
     /** -1 if it takes no records now. */
     synchronized long wantedOffset() {
-        return failure != null || queue.bytes() > QUEUE_BYTES_MAX ? -1 : check.readFrom(queue.read());
+        return failure != null || lastRefusal != null || queue.bytes() > QUEUE_BYTES_MAX ? -1 : check.readFrom(queue.read());
     }
 
     synchronized long bytes() {
@@ -82,7 +85,7 @@ final class PartitionStream {
     }
 
     synchronized void accept(Chunk chunk) {
-        if (failure != null || chunk.from() != check.readFrom(queue.read())) {
+        if (failure != null || lastRefusal != null || chunk.from() != check.readFrom(queue.read())) {
             return;
         }
         try {
@@ -90,11 +93,18 @@ final class PartitionStream {
             if (refusal == null) {
                 queue.add(chunk.batches(), chunk.next());
                 sendSoon();
-            } else if (queue.bytes() == 0) { // otherwise it comes again, after the earlier records
-                stop(refusal);
+            } else {
+                lastRefusal = refusal;
+                stopIfDrained();
             }
         } catch (RuntimeException damaged) {
             stop(String.valueOf(damaged.getMessage()));
+        }
+    }
+
+    private void stopIfDrained() {
+        if (lastRefusal != null && queue.bytes() == 0) {
+            stop(lastRefusal);
         }
     }
 
@@ -130,6 +140,7 @@ final class PartitionStream {
         hasStored |= end > part.from();
         queue.setStored(end);
         isSending = false;
+        stopIfDrained();
         sendSoon();
     }
 

@@ -56,10 +56,10 @@ final class SourceOptions {
     @Option(
             names = "--compression",
             paramLabel = "CODEC",
-            defaultValue = "none",
             description =
-                    "For records from Kafka, which are encoded again: none, lz4, zstd, snappy or gzip. Default: ${DEFAULT-VALUE}.")
-    Compression compression = Compression.NONE;
+                    "For records from Kafka: none, lz4, zstd, snappy or gzip. Default: each batch keeps its compression.")
+    @Nullable
+    Compression compression;
 
     private long count() {
         return Stream.of(!addresses.isEmpty(), context != null, isKafka())

@@ -10,6 +10,7 @@ final class OtherVariables {
             "HOLDFAST_ADDRESS",
             "HOLDFAST_API_KEY",
             "HOLDFAST_CERTIFICATES",
+            "HOLDFAST_CLASSPATH",
             "HOLDFAST_CLIENT_LOG",
             "HOLDFAST_CONTEXT",
             "HOLDFAST_HOME",

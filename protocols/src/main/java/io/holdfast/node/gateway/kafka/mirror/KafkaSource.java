@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,22 +36,60 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.clients.admin.ClassicGroupDescription;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /** Asks Kafka for its topics and groups. */
 final class KafkaSource implements ForeignCluster {
+    private static final Set<GroupState> WITHOUT_MEMBERS = Set.of(GroupState.EMPTY, GroupState.DEAD);
+
     private final Admin admin;
     private final KafkaFetcher fetcher;
 
-    KafkaSource(Map<String, Object> settings, Compression compression) {
+    KafkaSource(Map<String, Object> settings, @Nullable Compression compression) {
         admin = Admin.create(settings);
         fetcher = new KafkaFetcher(settings, compression);
     }
 
     @Override
     public String clusterId() throws IOException {
-        var cluster = admin.describeCluster();
-        fetcher.setBrokerCount(get(cluster.nodes()).size());
-        return get(cluster.clusterId());
+        return get(admin.describeCluster().clusterId());
+    }
+
+    @Override
+    public List<String> blindSpots() throws IOException {
+        if (!hasAuthorizer()) {
+            return List.of();
+        }
+        Set<AclOperation> permitted = get(admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+                .authorizedOperations());
+        String topics = "Kafka lists only the topics that this user may describe. Others are not copied";
+        return permitted != null && permitted.contains(AclOperation.DESCRIBE) // null before Kafka 2.3
+                ? List.of(topics)
+                : List.of(
+                        topics,
+                        "Kafka lists only the groups that this user may describe. The offsets of others are not copied, and no"
+                                + " promotion waits for their members. To see all groups, permit DESCRIBE on the cluster");
+    }
+
+    private boolean hasAuthorizer() {
+        try {
+            get(admin.describeAcls(new AclBindingFilter(
+                            new ResourcePatternFilter(ResourceType.CLUSTER, null, PatternType.ANY),
+                            AccessControlEntryFilter.ANY))
+                    .values());
+            return true;
+        } catch (IOException e) {
+            return Throwables.getCausalChain(e).stream().noneMatch(SecurityDisabledException.class::isInstance);
+        }
     }
 
     @Override
@@ -137,15 +176,42 @@ final class KafkaSource implements ForeignCluster {
             List<Committed> committed = new ArrayList<>();
             boolean isCopied = asked.containsKey(group.groupId());
             if (isCopied) {
-                Maps.filterValues(get(offsets.partitionsToOffsetAndMetadata(group.groupId())), Objects::nonNull)
+                Maps.filterValues(ofGroup(group, offsets.partitionsToOffsetAndMetadata(group.groupId())), Objects::nonNull)
                         .forEach((at, offset) -> committed.add(new Committed(
                                 new Place(at.topic(), at.partition()), offset.offset(), offset.metadata())));
             }
-            GroupState state = group.groupState().orElse(GroupState.EMPTY);
-            groups.add(new Group(
-                    group.groupId(), isCopied, state != GroupState.EMPTY && state != GroupState.DEAD, committed));
+            groups.add(new Group(group.groupId(), isCopied, committed));
         }
         return groups;
+    }
+
+    /** Brokers before 2.6 list a group without its state. */
+    @Override
+    public Set<String> activeGroups() throws IOException {
+        Collection<GroupListing> listed = get(admin.listGroups().all());
+        Map<String, KafkaFuture<ClassicGroupDescription>> described = admin.describeClassicGroups(listed.stream()
+                        .filter(group -> group.groupState().isEmpty())
+                        .map(GroupListing::groupId)
+                        .toList())
+                .describedGroups();
+        Set<String> active = new HashSet<>();
+        for (GroupListing group : listed) {
+            KafkaFuture<ClassicGroupDescription> description = described.get(group.groupId());
+            if (description != null
+                    ? !ofGroup(group, description).members().isEmpty()
+                    : !WITHOUT_MEMBERS.contains(group.groupState().orElseThrow())) {
+                active.add(group.groupId());
+            }
+        }
+        return active;
+    }
+
+    private static <T> T ofGroup(GroupListing group, KafkaFuture<T> answer) throws IOException {
+        try {
+            return get(answer);
+        } catch (IOException e) {
+            throw new IOException("group " + group.groupId() + ": " + e.getMessage(), e);
+        }
     }
 
     @Override

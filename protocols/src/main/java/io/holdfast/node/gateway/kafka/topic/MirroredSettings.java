@@ -1,10 +1,13 @@
 package io.holdfast.node.gateway.kafka.topic;
 
+import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.protocols.kafka.GatewaySettings;
 import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.TopicConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Config;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a topic of Kafka, for its mirror.
  *
- * @param notes on settings that the mirror does not obey
+ * @param notes on settings that the mirror does not obey, or that mean something else here
  */
 public record MirroredSettings(TopicConfig config, List<String> notes) {
     /** They have an effect, so the default of the brokers counts too. */
@@ -45,10 +48,37 @@ public record MirroredSettings(TopicConfig config, List<String> notes) {
                 notes.add("the setting " + entry.name() + "=" + entry.value() + " is not copied");
             }
         }
+        if (KafkaSetting.items(Objects.requireNonNullElse(settings.get(KafkaSetting.CLEANUP_POLICY), ""))
+                .contains(KafkaSetting.COMPACT)) {
+            translateCompaction(settings, notes);
+        }
+        if (number(settings, KafkaSetting.MESSAGE_BYTES) > Limits.LARGE_BATCH_BYTES) {
+            notes.add("above 17 MiB, " + KafkaSetting.MESSAGE_BYTES + " is lowered to limits.batch-size of the target");
+        }
         TopicConfig plain = TopicConfig.newBuilder()
                 .setPartitions(partitions)
                 .setPartitioner(Partitioner.PARTITIONER_KAFKA)
                 .build();
         return new MirroredSettings(KafkaTopicSettings.changed(plain, settings), notes);
+    }
+
+    /** Kafka's maximum lag includes the minimum lag. Here it begins where that one ends. */
+    private static void translateCompaction(Map<String, @Nullable String> settings, List<String> notes) {
+        long min = number(settings, KafkaSetting.COMPACTION_LAG_MS);
+        long max = number(settings, KafkaSetting.COMPACTION_DELAY_MS);
+        if (min == 0) {
+            notes.add("Holdfast also compacts the newest records, which Kafka keeps in its active segment."
+                    + " If consumers need replaced records, set " + KafkaSetting.COMPACTION_LAG_MS + " in Kafka");
+        } else if (max > 0 && max - min <= GatewaySettings.COMPACTION_DELAY_MS_MAX) {
+            long rest = Math.max(1, max - min);
+            settings.put(KafkaSetting.COMPACTION_DELAY_MS, Long.toString(rest));
+            notes.add(KafkaSetting.COMPACTION_DELAY_MS + "=" + max + " becomes " + rest
+                    + ", because here it counts from the end of " + KafkaSetting.COMPACTION_LAG_MS);
+        }
+    }
+
+    /** 0 if it is not set. */
+    private static long number(Map<String, @Nullable String> settings, String name) {
+        return Long.parseLong(Objects.requireNonNullElse(settings.get(name), "0"));
     }
 }
