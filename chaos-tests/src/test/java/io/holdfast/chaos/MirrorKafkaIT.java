@@ -11,7 +11,9 @@ import io.holdfast.client.RestoredBatch;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -210,10 +212,22 @@ class MirrorKafkaIT {
                         .batches())
                 .extracting(one -> new RecordBatch(one.bytes()).compression().name())
                 .containsExactly("GZIP", "SNAPPY", "LZ4", "ZSTD", "NONE");
-        assertThat(site.run(0, "mirror run --plan * --from-kafka " + kafka + others))
+        assertThat(notesOf("mirror run --plan * --from-kafka " + kafka + others))
                 .contains("topic __codecs is left out");
         assertThat(site.run(0, "mirror promote --quiet-time 1ms" + topics)).contains("with all records");
         assertThat(site.run(0, "mirror verify" + topics)).contains("5 records: no differences");
+    }
+
+    private static String notesOf(String command) {
+        PrintStream before = System.err;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(printed, true, UTF_8));
+        try {
+            site.run(0, command);
+        } finally {
+            System.setErr(before);
+        }
+        return printed.toString(UTF_8);
     }
 
     @Test

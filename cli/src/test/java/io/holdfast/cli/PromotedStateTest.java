@@ -128,12 +128,18 @@ class PromotedStateTest {
         sessions.writeSecond();
         main.client.retained().delete("gone.soon");
         main.client.sessions().delete("writer");
+        String verify = "mirror verify * --wait 1ms --from " + main.node.address();
+        assertThat(CommandRun.of((verify + " -a " + standby.node.address()).split(" ")).out())
+                .contains(
+                        "retained message gone/soon: missing at the source",
+                        "session writer: missing at the source, present at the target");
 
         assertThat(standby.takeOver(main, "*").err())
                 .contains("left out: users")
                 .doesNotContain("retained");
 
         assertThat(standby.client.backups().exportSessions("").items()).hasSize(2);
+        assertThat(standby.run(verify).out()).contains("no differences");
         new StoredSessions(standby.client, standby.host).assertSessionsContinue();
     }
 
@@ -162,6 +168,7 @@ class PromotedStateTest {
         assertThat(standby.scheduled()).containsExactly("tock.former", "tick.first");
         assertThat(standby.client.mirrors().describe("ticks").formerSubjects()).containsOnlyKeys("tock.>");
         assertThat(standby.client.snapshots().list()).map(GroupSnapshot::name).containsExactly("kept");
+        standby.run("mirror verify ticks --from " + main.node.address());
         String second = standby.schedule("tick.second", LATER);
 
         main.takeOver(standby, "ticks");

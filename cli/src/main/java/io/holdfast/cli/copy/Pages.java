@@ -10,6 +10,13 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ScheduledPage;
 import io.holdfast.client.ScheduledRecord;
 import java.util.Comparator;
+import io.holdfast.v1.RetainedMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.holdfast.subject.Subject;
+import io.holdfast.subject.SubjectKeys;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
@@ -19,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads long lists with one page in memory, and compares them. */
 public final class Pages {
     private static final int SCHEDULED_RECORDS = 1000;
+
+    /** The order in which a cluster lists retained messages. */
+    public static final Comparator<RetainedMessage> BY_SUBJECT = Comparator.comparing(
+            one -> SubjectKeys.of(Subject.parse(one.getRecord().getSubject())), Arrays::compareUnsigned);
 
     private Pages() {}
 
@@ -50,14 +61,24 @@ public final class Pages {
         }));
     }
 
+    public static <M> Stream<M> parsed(Stream<byte[]> items, Parser<M> parser) {
+        return items.map(item -> {
+            try {
+                return parser.parseFrom(item);
+            } catch (InvalidProtocolBufferException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
     /** Gets the items of two lists that have the same place in their order. */
-    interface Pair<T> {
+    public interface Pair<T> {
         /** An argument is null if its list has no such item. */
         void accept(@Nullable T original, @Nullable T copy);
     }
 
     /** Walks two sorted lists side by side, and closes them. */
-    static <T> void match(Stream<T> originals, Stream<T> copies, Comparator<T> order, Pair<T> visitor) {
+    public static <T> void match(Stream<T> originals, Stream<T> copies, Comparator<T> order, Pair<T> visitor) {
         try (originals;
                 copies) {
             PeekingIterator<T> from = Iterators.peekingIterator(originals.iterator());

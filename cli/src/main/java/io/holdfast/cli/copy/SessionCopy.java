@@ -1,17 +1,11 @@
 package io.holdfast.cli.copy;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.subject.Subject;
-import io.holdfast.subject.SubjectKeys;
 import io.holdfast.v1.ExportedSession;
 import io.holdfast.v1.RetainedMessage;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,9 +21,6 @@ import java.util.stream.Stream;
 record SessionCopy(HoldfastClient client, Original original, List<CopiedTopic> topics, boolean isStandby) {
     private static final int ITEMS_PER_CALL = 1000;
 
-    private static final Comparator<RetainedMessage> BY_SUBJECT = Comparator.comparing(
-            one -> SubjectKeys.of(Subject.parse(one.getRecord().getSubject())), Arrays::compareUnsigned);
-
     /** Returns how many it has written. */
     long retained() {
         // An original that has taken this cluster's place has also had this cluster's own messages.
@@ -43,11 +34,11 @@ record SessionCopy(HoldfastClient client, Original original, List<CopiedTopic> t
                         ? client.mirrors().copyRetained(some)
                         : client.backups().restoreRetained(some)));
         Pages.match(
-                parsed(original.retained(), RetainedMessage.parser()),
-                parsed(
+                Pages.parsed(original.retained(), RetainedMessage.parser()),
+                Pages.parsed(
                         original.isLive() ? Pages.of(client.backups()::exportRetained) : Stream.empty(),
                         RetainedMessage.parser()),
-                BY_SUBJECT,
+                Pages.BY_SUBJECT,
                 (from, to) -> {
                     if (from != null && (to == null || replaces(from, to))) {
                         calls.add(from.toByteArray(), from.getSerializedSize());
@@ -76,8 +67,8 @@ record SessionCopy(HoldfastClient client, Original original, List<CopiedTopic> t
                         ? client.mirrors().copySessions(some, topicIds)
                         : client.backups().restoreSessions(some, topicIds)));
         Pages.match(
-                parsed(original.sessions(), ExportedSession.parser()),
-                parsed(
+                Pages.parsed(original.sessions(), ExportedSession.parser()),
+                Pages.parsed(
                         isStandby ? Pages.of(client.backups()::exportSessions) : Stream.empty(),
                         ExportedSession.parser()),
                 Comparator.comparing(ExportedSession::getClientId),
@@ -111,15 +102,5 @@ record SessionCopy(HoldfastClient client, Original original, List<CopiedTopic> t
                 throw e;
             }
         }
-    }
-
-    private static <M> Stream<M> parsed(Stream<byte[]> items, Parser<M> parser) {
-        return items.map(item -> {
-            try {
-                return parser.parseFrom(item);
-            } catch (InvalidProtocolBufferException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
     }
 }

@@ -14,17 +14,24 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Compares the declared queues of some topics, their bindings, and the exchanges of their namespaces. */
-record DeclarationComparison(List<TopicComparison> topics) {
+/**
+ * Compares the declared queues of some topics, their bindings, and the exchanges of their namespaces.
+ *
+ * @param isWhole whether the other namespaces count too
+ */
+record DeclarationComparison(List<TopicComparison> topics, boolean isWhole) {
     void compare(ExchangeAdmin source, ExchangeAdmin target, Mismatches found) {
         List<DeclaredQueue> wanted = queues(TopicComparison::from);
-        if (wanted.isEmpty()) {
+        if (wanted.isEmpty() && !isWhole) {
             return;
         }
         Declarations to = Declarations.of(target, queues(TopicComparison::to));
         Declarations from = Declarations.of(source, wanted).lasting();
-        Set<String> namespaces =
+        Set<String> namespaces = isWhole ? from.namespaces() :
                 from.queues().keySet().stream().map(Name::namespace).collect(Collectors.toSet());
+        namespaces.stream()
+                .filter(name -> !name.equals(ExchangeAdmin.DEFAULT_NAMESPACE))
+                .forEach(name -> found.comparePresence("namespace " + name, true, to.namespaces().contains(name)));
         from.queues()
                 .forEach((name, queue) -> found.compareSettings(
                         "queue " + name, queue, to.queues().get(name)));

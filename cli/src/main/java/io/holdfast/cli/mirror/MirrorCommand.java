@@ -89,7 +89,7 @@ public final class MirrorCommand extends CommandGroup {
             throws IOException, InterruptedException {
         try (MirrorSource source = from.open();
                 HoldfastClient client = connect.connect()) {
-            return new Verification(new Sides(client, source, choice, Notes.inResult()), wait).run() ? 0 : 1;
+            return new Verification(new Sides(client, source, choice, new Notes()), wait).run() ? 0 : 1;
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice, boolean checksRetention) {
     /** Returns whether nothing is in the way. */
     boolean print(boolean promotes) throws IOException {
-        Notes notes = Notes.inResult();
+        Notes notes = new Notes();
         DescribedTopics targets = DescribedTopics.of(client, choice);
         DescribedTopics sources = source.describe(choice, notes);
         choice.checkMatched(sources.names(), "the source");

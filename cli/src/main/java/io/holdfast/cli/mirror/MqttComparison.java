@@ -2,20 +2,16 @@ package io.holdfast.cli.mirror;
 
 import com.google.common.collect.Maps;
 import io.holdfast.cli.mirror.Mismatches.Value;
-import io.holdfast.cli.mirror.PagedPairs.Page;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.ReceivedMessage;
-import io.holdfast.client.RetainedMessage;
-import io.holdfast.client.RetainedPage;
 import io.holdfast.client.SessionDescription;
-import io.holdfast.client.SessionFilter;
-import io.holdfast.client.SessionPage;
-import io.holdfast.client.SessionStatus;
 import io.holdfast.client.TopicPartition;
-import io.holdfast.record.LogRecord;
-import java.time.Duration;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.util.Timestamps;
+import io.holdfast.cli.copy.Pages;
+import io.holdfast.v1.ExportedSession;
+import io.holdfast.v1.RetainedMessage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,64 +20,53 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares MQTT's retained messages and stored sessions. The target can have more of them.
+ * Compares MQTT's retained messages and stored sessions. The target can have further ones of its own.
  *
  * @param topics whose positions count
  * @param isPromoted whether the clients can have moved on at the target
  */
 record MqttComparison(
         HoldfastClient source, HoldfastClient target, Set<String> topics, boolean isPromoted, Mismatches found) {
-    private static final int PAGE_ITEMS = 1_000;
-
-    void compare() {
-        PagedPairs.walk(
-                token -> retained(source, token),
-                token -> retained(target, token),
-                Comparator.comparing(one -> one.message().subject()),
-                (either, there, here) -> {
-                    if (there != null) {
-                        compare(there, here);
-                    }
-                });
-        PagedPairs.walk(
-                token -> sessions(source, token),
-                token -> sessions(target, token),
-                Comparator.comparing(SessionStatus::clientId),
-                (either, there, here) -> {
-                    if (there != null && !Duration.ZERO.equals(there.expiry())) {
-                        compareSessions(there.clientId());
+    void compareRetained() {
+        Pages.match(
+                Pages.parsed(Pages.of(source.backups()::exportRetained), RetainedMessage.parser()),
+                Pages.parsed(Pages.of(target.backups()::exportRetained), RetainedMessage.parser()),
+                Pages.BY_SUBJECT,
+                (there, here) -> {
+                    boolean isOwn = here != null && !here.getCopied() && (there == null || isPromoted);
+                    if (!isOwn && !value(there).equals(value(here))) {
+                        String path = Objects.requireNonNull(there != null ? there : here).getPath();
+                        found.add("retained message " + path, value(there), value(here));
                     }
                 });
     }
 
-    private static Page<RetainedMessage> retained(HoldfastClient cluster, String token) {
-        RetainedPage page = cluster.retained().list(">", token, PAGE_ITEMS);
-        return new Page<>(page.messages(), page.nextPage());
-    }
-
-    private void compare(RetainedMessage there, @Nullable RetainedMessage here) {
-        Value copy = here == null ? Value.of(null) : value(here);
-        boolean isReplaced = isPromoted && here != null && here.retainTime().isAfter(there.retainTime());
-        if (!isReplaced && !value(there).equals(copy)) {
-            found.add("retained message " + there.path(), value(there), copy);
+    private static Value value(@Nullable RetainedMessage message) {
+        if (message == null) {
+            return Value.of(null);
         }
-    }
-
-    private static Value value(RetainedMessage retained) {
-        ReceivedMessage message = retained.message();
         return new Value(
-                Mismatches.text(new LogRecord(message.timestampMs(), message.key(), message.value(), message.headers()))
-                        + " of " + retained.retainTime()
-                        + (retained.expireTime() == null ? "" : " until " + retained.expireTime()),
-                retained.retainTime().toEpochMilli());
+                message.getValueBytes() + " bytes with checksum "
+                        + Hashing.crc32c().hashBytes(message.toBuilder().clearCopied().build().toByteArray()),
+                Timestamps.toMillis(message.getRetainTime()));
     }
 
-    private static Page<SessionStatus> sessions(HoldfastClient cluster, String token) {
-        SessionPage page = cluster.sessions().list(SessionFilter.ALL, token, PAGE_ITEMS);
-        return new Page<>(page.sessions(), page.nextPage());
+    void compareSessions() {
+        Pages.match(
+                Pages.parsed(Pages.of(source.backups()::exportSessions), ExportedSession.parser()),
+                Pages.parsed(Pages.of(target.backups()::exportSessions), ExportedSession.parser()),
+                Comparator.comparing(ExportedSession::getClientId),
+                (there, here) -> {
+                    if (there != null) {
+                        compareSession(there.getClientId());
+                    } else if (here != null && here.getCopied()) {
+                        found.comparePresence("session " + here.getClientId(), false, true);
+                    }
+                });
     }
 
-    private void compareSessions(String clientId) {
+    /** The exported states have the ids of topics, which differ. */
+    private void compareSession(String clientId) {
         String subject = "session " + clientId;
         if (!found.wants(subject)) {
             return;

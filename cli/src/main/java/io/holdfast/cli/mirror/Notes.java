@@ -1,6 +1,5 @@
 package io.holdfast.cli.mirror;
 
-import io.holdfast.cli.Output;
 import io.holdfast.cli.Progress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,34 +12,14 @@ final class Notes {
     /** A problem whose text changes is printed again after this time. */
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final boolean isResult;
     private final Progress line = new Progress();
     private final Set<String> said = new HashSet<>();
     private final Map<String, Problem> problems = new HashMap<>();
 
     private record Problem(String text, long nanos) {}
 
-    Notes() {
-        this(false);
-    }
-
-    private Notes(boolean isResult) {
-        this.isResult = isResult;
-    }
-
-    /** For a command whose standard output must name what it leaves out. */
-    static Notes inResult() {
-        return new Notes(true);
-    }
-
     synchronized void once(String text) {
-        if (!said.add(text)) {
-            return;
-        }
-        if (isResult) {
-            line.clear();
-            Output.line(text);
-        } else {
+        if (said.add(text)) {
             say(text);
         }
     }

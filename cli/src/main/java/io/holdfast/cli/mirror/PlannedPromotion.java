@@ -29,7 +29,7 @@ final class PlannedPromotion implements AutoCloseable {
     private final MirrorSource source;
     private final TopicChoice choice;
     private final Waits waits;
-    private final Notes notes = Notes.inResult();
+    private final Notes notes = new Notes();
     private final MirrorRun run;
     private final SourceState state;
     private final Set<String> demoted = new TreeSet<>();

@@ -63,13 +63,13 @@ record TopicComparison(MirroredTopic from, MirroredTopic to) {
         return found.lines().findFirst().orElse("");
     }
 
+    /** Compares the settings, and the starts, ends and counts. */
     void compare(HoldfastClient target, MirrorSource source, Mismatches found) {
         found.compareSettings(
                 subject(),
                 parse(TopicDefinition.parser(), from.definition()),
                 parse(TopicDefinition.parser(), to.definition()));
         compareExtent(target, source, found);
-        compareQueueGroups(found);
     }
 
     private void compareExtent(HoldfastClient target, MirrorSource source, Mismatches found) {
@@ -108,7 +108,7 @@ record TopicComparison(MirroredTopic from, MirroredTopic to) {
     }
 
     /** The target can have groups of its own. */
-    private void compareQueueGroups(Mismatches found) {
+    void compareQueueGroups(Mismatches found) {
         Map<String, BackupCut.Queue> sources = byName(from);
         Map<String, BackupCut.Queue> targets = byName(to);
         sources.forEach((name, queue) -> {

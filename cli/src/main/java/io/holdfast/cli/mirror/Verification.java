@@ -3,6 +3,8 @@ package io.holdfast.cli.mirror;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.copy.Parallel;
+import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.mirror.Mismatches.Value;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
@@ -62,16 +64,43 @@ record Verification(Sides sides, Duration patience) {
         List<TopicComparison> topics = look.topics();
         topics.forEach(topic -> topic.compare(target, source, found));
         HoldfastClient other = source.client();
-        List<BackupCut.Offsets> copied = target.mirrors().offsets();
-        new OffsetComparison(topics, found).compare(source.offsets(sides.notes()), copied, other != null);
-        if (other != null) {
-            new DeclarationComparison(topics).compare(other.exchanges(), target.exchanges(), found);
-            new WaitingComparison(other, target, found).compare(topics);
-            if (sides.choice().patterns.contains("*")) {
-                new MqttComparison(other, target, look.sources().names(), !isFollowing(look), found).compare();
+        if (other == null) {
+            compareOffsets(topics, found);
+            return found;
+        }
+        for (Part part : Part.values()) {
+            if (sides.choice().isWhole() || !part.isOfCluster()) {
+                comparison(part, other, look, found).run();
             }
         }
         return found;
+    }
+
+    /** A new part does not compile until it is decided here. */
+    private Parallel.Task comparison(Part part, HoldfastClient source, Sides.Look look, Mismatches found) {
+        HoldfastClient target = sides.target();
+        List<TopicComparison> topics = look.topics();
+        WaitingComparison waiting = new WaitingComparison(source, target, found);
+        MqttComparison mqtt = new MqttComparison(source, target, look.sources().names(), !isFollowing(look), found);
+        return switch (part) {
+            case SCHEDULED -> () -> topics.forEach(waiting::compareScheduled);
+            case RETAINED -> mqtt::compareRetained;
+            case SESSIONS -> mqtt::compareSessions;
+            case QUEUE_GROUPS -> () -> topics.forEach(topic -> topic.compareQueueGroups(found));
+            case SNAPSHOTS -> () -> waiting.compareSnapshots(topics);
+            case DECLARATIONS ->
+                () -> new DeclarationComparison(topics, sides.choice().isWhole())
+                        .compare(source.exchanges(), target.exchanges(), found);
+            case OFFSETS -> () -> compareOffsets(topics, found);
+            case GAPS -> () -> {}; // the comparison of the records finds them
+            case FORMER_SUBJECTS, UNRELAYED -> () -> {}; // they serve the relay, which uses them up after the promotion
+        };
+    }
+
+    private void compareOffsets(List<TopicComparison> topics, Mismatches found) throws IOException {
+        List<BackupCut.Offsets> copied = sides.target().mirrors().offsets();
+        new OffsetComparison(topics, found)
+                .compare(sides.source().offsets(sides.notes()), copied, sides.source().client() != null);
     }
 
     /** The target can have topics of its own. */
