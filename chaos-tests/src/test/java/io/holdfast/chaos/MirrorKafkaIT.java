@@ -175,12 +175,22 @@ class MirrorKafkaIT {
         }
         admin.incrementalAlterConfigs(Map.of(
                         new ConfigResource(ConfigResource.Type.TOPIC, "backfill"),
-                        List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "3600000"), AlterConfigOp.OpType.SET))))
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry("retention.ms", "3600000"), AlterConfigOp.OpType.SET))))
                 .all()
                 .get();
         try (var mirror = site.mirror("--from-kafka " + kafka + " backfill")) {
             await("the records", PATIENCE, () -> site.values("backfill").contains("new"));
-            await("the limit", PATIENCE, () -> site.client().topics().get("backfill").config().retainFor().toHours() == 1);
+            await(
+                    "the limit",
+                    PATIENCE,
+                    () -> site.client()
+                                    .topics()
+                                    .get("backfill")
+                                    .config()
+                                    .retainFor()
+                                    .toHours()
+                            == 1);
         }
 
         assertThat(site.run(1, "mirror promote backfill --plan --from-kafka " + kafka))

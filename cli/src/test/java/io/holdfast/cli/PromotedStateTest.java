@@ -129,7 +129,9 @@ class PromotedStateTest {
         main.client.retained().delete("gone.soon");
         main.client.sessions().delete("writer");
         String verify = "mirror verify * --wait 1ms --from " + main.node.address();
-        assertThat(CommandRun.of((verify + " -a " + standby.node.address()).split(" ")).out())
+        assertThat(CommandRun.of((verify + " -a " + standby.node.address()).split(" "))
+                        .out())
+                .asString(UTF_8)
                 .contains(
                         "retained message gone/soon: missing at the source",
                         "session writer: missing at the source, present at the target");
@@ -139,7 +141,7 @@ class PromotedStateTest {
                 .doesNotContain("retained");
 
         assertThat(standby.client.backups().exportSessions("").items()).hasSize(2);
-        assertThat(standby.run(verify).out()).contains("no differences");
+        assertThat(standby.run(verify).out()).asString(UTF_8).contains("no differences");
         new StoredSessions(standby.client, standby.host).assertSessionsContinue();
     }
 

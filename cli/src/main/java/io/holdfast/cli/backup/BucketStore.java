@@ -126,7 +126,8 @@ final class BucketStore implements BackupStore {
             throw new IOException(this + name + ": " + said + " (" + e.statusCode() + ")", e);
         } catch (SdkException e) {
             if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) { // a long list follows
-                throw new ConfigException("no credentials for " + this + ": " + AwsSettings.adviceOnCredentials(String.valueOf(e.getMessage())));
+                throw new ConfigException("no credentials for " + this + ": "
+                        + AwsSettings.adviceOnCredentials(String.valueOf(e.getMessage())));
             }
             throw new IOException(this + name + ": " + e.getMessage(), e);
         }

@@ -27,11 +27,13 @@ record DeclarationComparison(List<TopicComparison> topics, boolean isWhole) {
         }
         Declarations to = Declarations.of(target, queues(TopicComparison::to));
         Declarations from = Declarations.of(source, wanted).lasting();
-        Set<String> namespaces = isWhole ? from.namespaces() :
-                from.queues().keySet().stream().map(Name::namespace).collect(Collectors.toSet());
+        Set<String> namespaces = isWhole
+                ? from.namespaces()
+                : from.queues().keySet().stream().map(Name::namespace).collect(Collectors.toSet());
         namespaces.stream()
                 .filter(name -> !name.equals(ExchangeAdmin.DEFAULT_NAMESPACE))
-                .forEach(name -> found.comparePresence("namespace " + name, true, to.namespaces().contains(name)));
+                .forEach(name -> found.comparePresence(
+                        "namespace " + name, true, to.namespaces().contains(name)));
         from.queues()
                 .forEach((name, queue) -> found.compareSettings(
                         "queue " + name, queue, to.queues().get(name)));

@@ -1,15 +1,15 @@
 package io.holdfast.cli.mirror;
 
 import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.util.Timestamps;
+import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.mirror.Mismatches.Value;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.SessionDescription;
 import io.holdfast.client.TopicPartition;
-import com.google.common.hash.Hashing;
-import com.google.protobuf.util.Timestamps;
-import io.holdfast.cli.copy.Pages;
 import io.holdfast.v1.ExportedSession;
 import io.holdfast.v1.RetainedMessage;
 import java.util.Comparator;
@@ -35,7 +35,8 @@ record MqttComparison(
                 (there, here) -> {
                     boolean isOwn = here != null && !here.getCopied() && (there == null || isPromoted);
                     if (!isOwn && !value(there).equals(value(here))) {
-                        String path = Objects.requireNonNull(there != null ? there : here).getPath();
+                        String path = Objects.requireNonNull(there != null ? there : here)
+                                .getPath();
                         found.add("retained message " + path, value(there), value(here));
                     }
                 });
@@ -47,7 +48,11 @@ record MqttComparison(
         }
         return new Value(
                 message.getValueBytes() + " bytes with checksum "
-                        + Hashing.crc32c().hashBytes(message.toBuilder().clearCopied().build().toByteArray()),
+                        + Hashing.crc32c()
+                                .hashBytes(message.toBuilder()
+                                        .clearCopied()
+                                        .build()
+                                        .toByteArray()),
                 Timestamps.toMillis(message.getRetainTime()));
     }
 

@@ -56,7 +56,9 @@ final class PartitionStream {
 
     /** -1 if it takes no records now. */
     synchronized long wantedOffset() {
-        return failure != null || lastRefusal != null || queue.bytes() > QUEUE_BYTES_MAX ? -1 : check.readFrom(queue.read());
+        return failure != null || lastRefusal != null || queue.bytes() > QUEUE_BYTES_MAX
+                ? -1
+                : check.readFrom(queue.read());
     }
 
     synchronized long bytes() {

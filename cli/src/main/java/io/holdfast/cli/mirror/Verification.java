@@ -100,7 +100,10 @@ record Verification(Sides sides, Duration patience) {
     private void compareOffsets(List<TopicComparison> topics, Mismatches found) throws IOException {
         List<BackupCut.Offsets> copied = sides.target().mirrors().offsets();
         new OffsetComparison(topics, found)
-                .compare(sides.source().offsets(sides.notes()), copied, sides.source().client() != null);
+                .compare(
+                        sides.source().offsets(sides.notes()),
+                        copied,
+                        sides.source().client() != null);
     }
 
     /** The target can have topics of its own. */

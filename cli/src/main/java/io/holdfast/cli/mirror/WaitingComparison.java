@@ -49,7 +49,8 @@ record WaitingComparison(HoldfastClient source, HoldfastClient target, Mismatche
 
     /** The groups of the target's own can have further ones. */
     void compareSnapshots(List<TopicComparison> compared) {
-        Map<String, TopicComparison> topics = Maps.uniqueIndex(compared, topic -> topic.from().name());
+        Map<String, TopicComparison> topics =
+                Maps.uniqueIndex(compared, topic -> topic.from().name());
         Map<String, GroupSnapshot> copies =
                 new TreeMap<>(Maps.uniqueIndex(target.backups().snapshots(), GroupSnapshot::name));
         for (GroupSnapshot snapshot : source.backups().snapshots()) {

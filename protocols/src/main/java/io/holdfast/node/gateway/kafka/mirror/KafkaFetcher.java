@@ -55,7 +55,8 @@ final class KafkaFetcher {
         List<Fetched> fetched = new ArrayList<>();
         for (long bytes = 0; bytes < POLL_BYTES && !answers.isEmpty(); ) {
             Answer answer = answers.remove();
-            Place place = new Place(answer.partition().topic(), answer.partition().partition());
+            Place place =
+                    new Place(answer.partition().topic(), answer.partition().partition());
             Fetched one = offsets.getOrDefault(place, -1L) == answer.asked().fetchOffset ? read(place, answer) : null;
             if (one != null) {
                 fetched.add(one);

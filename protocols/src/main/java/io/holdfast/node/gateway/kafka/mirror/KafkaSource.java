@@ -22,7 +22,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ClassicGroupDescription;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -35,12 +37,10 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.clients.admin.ClassicGroupDescription;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
@@ -69,8 +69,9 @@ final class KafkaSource implements ForeignCluster {
         if (!hasAuthorizer()) {
             return List.of();
         }
-        Set<AclOperation> permitted = get(admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
-                .authorizedOperations());
+        Set<AclOperation> permitted =
+                get(admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+                        .authorizedOperations());
         String topics = "Kafka lists only the topics that this user may describe. Others are not copied";
         return permitted != null && permitted.contains(AclOperation.DESCRIBE) // null before Kafka 2.3
                 ? List.of(topics)
@@ -176,7 +177,9 @@ final class KafkaSource implements ForeignCluster {
             List<Committed> committed = new ArrayList<>();
             boolean isCopied = asked.containsKey(group.groupId());
             if (isCopied) {
-                Maps.filterValues(ofGroup(group, offsets.partitionsToOffsetAndMetadata(group.groupId())), Objects::nonNull)
+                Maps.filterValues(
+                                ofGroup(group, offsets.partitionsToOffsetAndMetadata(group.groupId())),
+                                Objects::nonNull)
                         .forEach((at, offset) -> committed.add(new Committed(
                                 new Place(at.topic(), at.partition()), offset.offset(), offset.metadata())));
             }

@@ -42,7 +42,8 @@ class KafkaSourceTest {
     void shouldSayWhereTheJarForALoginGoes(String name, String value) throws IOException {
         try (OldBroker broker = new OldBroker()) {
             assertThatThrownBy(() -> connect(
-                            broker, Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", name, value)))
+                            broker,
+                            Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", name, value)))
                     .hasMessageContainingAll("HOLDFAST_CLASSPATH", "made.up.");
         }
     }

@@ -66,9 +66,9 @@ final class OldBroker implements AutoCloseable {
             while (true) {
                 ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
                 RequestHeader header = RequestHeader.parse(frame);
-                AbstractRequest request =
-                        AbstractRequest.parseRequest(header.apiKey(), header.apiVersion(), new ByteBufferAccessor(frame))
-                                .request;
+                AbstractRequest request = AbstractRequest.parseRequest(
+                                header.apiKey(), header.apiVersion(), new ByteBufferAccessor(frame))
+                        .request;
                 ResponseHeader reply = header.toResponseHeader();
                 ByteBuffer bytes = RequestUtils.serialize(
                         reply.data(), reply.headerVersion(), answer(request), header.apiVersion());
@@ -84,7 +84,8 @@ final class OldBroker implements AutoCloseable {
         return switch (request.apiKey()) {
             case API_VERSIONS -> versions();
             case METADATA -> metadata();
-            case FIND_COORDINATOR -> new FindCoordinatorResponseData().setHost(HOST).setPort(server.getLocalPort());
+            case FIND_COORDINATOR ->
+                new FindCoordinatorResponseData().setHost(HOST).setPort(server.getLocalPort());
             case LIST_GROUPS -> new ListGroupsResponseData().setGroups(List.of(listed("busy"), listed("idle")));
             case DESCRIBE_GROUPS ->
                 new DescribeGroupsResponseData()

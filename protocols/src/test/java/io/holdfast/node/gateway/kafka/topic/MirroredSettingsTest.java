@@ -31,7 +31,13 @@ class MirroredSettingsTest {
 
     @Test
     void shouldNameSettingsThatActInAnotherWay() {
-        assertThat(of(Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "0", "max.message.bytes", "30000000"))
+        assertThat(of(Map.of(
+                                "cleanup.policy",
+                                "compact",
+                                "min.compaction.lag.ms",
+                                "0",
+                                "max.message.bytes",
+                                "30000000"))
                         .notes())
                 .satisfiesExactly(
                         note -> assertThat(note).contains("active segment"),
