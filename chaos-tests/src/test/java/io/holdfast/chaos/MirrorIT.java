@@ -207,6 +207,42 @@ class MirrorIT {
         assertThat(second.run(0, "consume relay-to --queue declared -n 1")).contains("done later");
     }
 
+    @Test
+    void shouldPromoteAfterADeletedHomeHasDrainedAndKeepARemovedBinding() throws Exception {
+        ExchangeAdmin exchanges = first.client().exchanges();
+        for (String name : List.of("drain-deleted", "drain-unbound")) {
+            first.client()
+                    .topics()
+                    .create(name, TopicConfig.builder().subjects(name).build());
+            exchanges.declare(QueueDeclaration.of(name + "-to")
+                    .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
+            exchanges.bind(Binding.toQueue("amq.topic", name + "-to", name));
+            exchanges.publish(ExchangeMessage.of("", name + "-to", "done first"));
+            try (Producer producer = first.client().newProducer()) {
+                producer.send(ProducerRecord.of(name, null, "done later".getBytes(UTF_8)))
+                        .join();
+            }
+            exchanges.unbind(Binding.toQueue("amq.topic", name + "-to", name));
+        }
+        first.client().topics().delete("drain-deleted");
+        for (String topic : List.of("drain-unbound", "drain-unbound-to", "drain-deleted-to")) {
+            copy(topic);
+        }
+
+        second.run(1, "mirror promote drain-* --timeout 1s --from " + first.address());
+        assertThat(first.client()
+                        .mirrors()
+                        .describe("drain-deleted-to")
+                        .status()
+                        .isReadOnly())
+                .isFalse();
+        assertThat(work(first, "drain-deleted-to", "declared", 1)).containsExactly("done first");
+        second.promote(first, "drain-*");
+
+        assertThat(work(second, "drain-deleted-to", "declared", 1)).containsExactly("done later");
+        assertThat(work(second, "drain-unbound-to", "declared", 2)).containsExactly("done first", "done later");
+    }
+
     private static List<String> work(MirrorSite site, int count) {
         return work(site, "jobs", "declared", count);
     }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.Binding;
 import io.holdfast.client.ExchangeMessage;
@@ -19,7 +21,10 @@ import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
+import io.holdfast.internal.v1.RelayCut;
 import io.holdfast.node.Node;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.PublishRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,8 +34,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +76,9 @@ class BackupCutTest {
     void clear() {
         client.consumerGroups().list().forEach(group -> client.consumerGroups().delete(group.name()));
         client.topics().list().forEach(topic -> client.topics().delete(topic.name()));
+        while (!client.cluster().health().deletedHomes().isEmpty()) { // or they would find the restored queues
+            LockSupport.parkNanos(20_000_000);
+        }
     }
 
     @Test
@@ -235,6 +245,39 @@ class BackupCutTest {
     }
 
     @Test
+    void shouldRelayTheRecordsOfADeletedTopicThroughRemovedBindingsAfterTwoRestores(@TempDir Path second) {
+        StoredRelayDrains drains = new StoredRelayDrains(client, "cut");
+        drains.write();
+        backUp(folder);
+        restore(folder);
+
+        backUp(second);
+        restore(second);
+
+        drains.assertEachArrivesOnce();
+        drains.assertNothingElseArrives();
+    }
+
+    @Test
+    void shouldRelayAScheduledRecordWhoseTopicListsNoSubjectsAnyMore() {
+        client.topics().create("ticks", TopicConfig.builder().subjects("tick.>").build());
+        QueueLeases bound = queue("bound", Map.of());
+        client.exchanges().bind(Binding.toQueue("amq.topic", "bound", "tick.#"));
+        client.backups().cuts().hold(1, true);
+        try (Producer producer = client.newProducer()) {
+            producer.send(record("ticks", "a")
+                            .withSubject("tick.a")
+                            .withDeliverAt(Instant.now().plusMillis(500)))
+                    .join();
+            client.topics().update("ticks", config -> config.subjects(List.of()));
+        } finally {
+            client.backups().cuts().release(1);
+        }
+
+        assertThat(text(lease(bound))).isEqualTo("a");
+    }
+
+    @Test
     void shouldRestoreScheduledRecordsOfSubjectsThatAreNoLongerListed() {
         client.topics()
                 .create(
@@ -256,6 +299,42 @@ class BackupCutTest {
         assertThat(client.schedules().list("ticks", "", 10).records())
                 .map(one -> new String(one.record().value(), UTF_8))
                 .containsExactlyInAnyOrder("tick.a", "tock.a");
+    }
+
+    @Test
+    void shouldRefuseFurtherRecordsWhileTooManyRangesWait() {
+        client.topics().create("ticks", TopicConfig.builder().subjects("tick.>").build());
+        queue("full", Map.of("x-max-length", 1L, "x-overflow", "reject-publish"), "in the way");
+        try (Producer producer = client.newProducer()) {
+            IntStream.range(0, 100_000)
+                    .forEach(i -> producer.send(record("ticks", "").withSubject("tick.a")));
+        }
+        while (!client.mirrors()
+                .describe("ticks")
+                .partitions()
+                .get(0)
+                .unrelayed()
+                .isEmpty()) {
+            LockSupport.parkNanos(20_000_000);
+        }
+        client.exchanges().bind(Binding.toQueue("amq.topic", "full", "tick.#"));
+        RelayCut.Builder cut = RelayCut.newBuilder();
+        LongStream.range(0, 100_000).forEach(cut.getRowBuilder()::addBounds);
+        client.backups()
+                .cuts()
+                .restoreUnrelayed(
+                        TopicPartition.of("ticks", 0), List.of(), cut.build().toByteArray());
+
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(node.address()).usePlaintext().build();
+        try {
+            PublishRequest.Builder request = PublishRequest.newBuilder().setTopic("ticks");
+            request.setPartition(0).addRecordsBuilder().setSubject("tick.a");
+            assertThatThrownBy(() -> LogServiceGrpc.newBlockingStub(channel).publish(request.build()))
+                    .hasMessageContaining("ranges of records wait");
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test

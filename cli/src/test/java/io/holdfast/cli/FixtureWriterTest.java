@@ -342,6 +342,12 @@ class FixtureWriterTest {
         }
     }
 
+    /** Deleted topics and removed bindings that stay for the relay. */
+    @Test
+    void writeRelayDrains() throws Exception {
+        writeTopics("drains", (client, prefix) -> new StoredRelayDrains(client, prefix).write());
+    }
+
     /** A partition that was recovered, from level 3 on. */
     @Test
     void writeRecovery() throws Exception {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Comparators;
+import io.holdfast.client.Binding;
+import io.holdfast.client.ClientSettings;
 import io.holdfast.client.Engine;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -418,6 +421,54 @@ class FixturesTest {
     void shouldContinueTheRelayFromACheckpointAndTheLog() throws Exception {
         try (Node node = OneNode.start(unzip(3, "ratis-relay"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredRelay(client).assertAllArrive();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDrainDeletedTopicsThroughRemovedBindings(boolean isFromBackup) throws Exception {
+        Path data = isFromBackup ? folder.resolve("data") : unzip(4, "ratis-drains");
+        try (Node node = OneNode.start(data, host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            if (isFromBackup) {
+                CommandRun.output("backup", "restore", unzip(4, "drains-backup").toString(), "-a", node.address());
+            }
+            List<StoredRelayDrains> both =
+                    List.of(new StoredRelayDrains(client, "checkpoint"), new StoredRelayDrains(client, "log"));
+
+            both.forEach(StoredRelayDrains::assertEachArrivesOnce);
+            both.forEach(StoredRelayDrains::assertNothingElseArrives);
+        }
+    }
+
+    @Test
+    void shouldWaitForTheRelayAtLevel3() throws Exception {
+        try (Node node = OneNode.start(unzip(3, "ratis-relay"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address());
+                HoldfastClient impatient = HoldfastClient.connect(ClientSettings.builder(node.address())
+                        .requestTimeout(Duration.ofSeconds(2))
+                        .build())) {
+            StoredRelay relay = new StoredRelay(client);
+
+            assertThatThrownBy(() -> impatient.topics().delete("ticks")).isInstanceOf(HoldfastException.class);
+            relay.assertAllArrive();
+            relay.assertUnbindWaits();
+
+            client.topics().delete("ticks");
+            assertThat(client.cluster().health().deletedHomes()).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldDrainTheRecordsOfLevel3AfterAnUpgrade() throws Exception {
+        try (Node node = OneNode.start(unzip(3, "ratis-relay"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
+
+            client.exchanges().unbind(Binding.toQueue("amq.topic", "narrow", "tick.#"));
+            client.topics().delete("ticks");
+
             new StoredRelay(client).assertAllArrive();
         }
     }

@@ -16,7 +16,7 @@ public record BackupCut(
     /**
      * A topic.
      *
-     * @param deleted whether it only stays for the dead letters of its groups, under a made-up name
+     * @param deleted whether it only stays for the dead letters of its groups or for unrelayed records, under a made-up name
      * @param formerSubjects filters that it has stopped listing, and when, in milliseconds since 1970
      */
     public record Log(Topic topic, List<Partition> partitions, boolean deleted, Map<String, Long> formerSubjects) {}
@@ -27,6 +27,7 @@ public record BackupCut(
      * @param skipped number of offsets that a recovery or a restore has skipped
      * @param uncommitted ranges that belong to open transactions, and not to the cut
      * @param unrelayed ranges that may not have reached the queues of their subjects
+     * @param relayState opaque, for {@link BackupCuts#restoreUnrelayed(TopicPartition, List, byte[])}; may be empty
      */
     public record Partition(
             long start,
@@ -35,7 +36,21 @@ public record BackupCut(
             PartitionKeys keys,
             List<Long> uncommitted,
             List<Long> unrelayed,
-            Schedule schedule) {}
+            Schedule schedule,
+            byte[] relayState) {
+
+        /** Without the state of a relay. */
+        public Partition(
+                long start,
+                long end,
+                long skipped,
+                PartitionKeys keys,
+                List<Long> uncommitted,
+                List<Long> unrelayed,
+                Schedule schedule) {
+            this(start, end, skipped, keys, uncommitted, unrelayed, schedule, new byte[0]);
+        }
+    }
 
     /** The scheduled records of a partition: those with a number below {@code end}, without the uncommitted ones. */
     public record Schedule(long records, long end, Set<Long> uncommitted) {

@@ -109,7 +109,7 @@ public final class BackupCuts {
         restore(TopicPartition.of(topic, 0), RestoreProgressRequest.newBuilder().setConsumerGroup(group));
     }
 
-    /** Lets the waiting records of these subjects reach bound queues. Call it before {@link #restoreUnrelayed}. */
+    /** Lets the waiting records of these subjects reach bound queues. Call it before {@link #restoreUnrelayed(TopicPartition, List)}. */
     public void restoreFormerSubjects(String topic, Map<String, Long> formerSubjects) {
         if (!formerSubjects.isEmpty()) {
             restore(
@@ -120,11 +120,23 @@ public final class BackupCuts {
 
     /** Takes records to the queues that are bound to their subjects. Beyond 2,000 ranges, queues also get the records between them. */
     public void restoreUnrelayed(TopicPartition partition, List<Long> ranges) {
+        restore(partition, unrelayed(ranges));
+    }
+
+    /**
+     * The same with the state of the relay, if that is not empty. Each queue then gets only the records that it lacks, also through bindings
+     * that were removed meanwhile. Restore the queues first. The state needs feature level 4, and the permission to alter the cluster.
+     */
+    public void restoreUnrelayed(TopicPartition partition, List<Long> ranges, byte[] relayState) {
+        restore(partition, unrelayed(ranges).setRelayState(ByteString.copyFrom(relayState)));
+    }
+
+    private static RestoreProgressRequest.Builder unrelayed(List<Long> ranges) {
         List<Long> joined = new ArrayList<>(ranges);
         if (joined.size() > RELAY_BOUNDS_MAX) {
             joined.subList(RELAY_BOUNDS_MAX - 1, joined.size() - 1).clear();
         }
-        restore(partition, RestoreProgressRequest.newBuilder().addAllUnrelayed(joined));
+        return RestoreProgressRequest.newBuilder().addAllUnrelayed(joined);
     }
 
     private void restore(TopicPartition partition, RestoreProgressRequest.Builder request) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param impaired the partitions that these numbers count
  * @param notReady why nodes that answer are not ready, by node id
  * @param drainingGroups the oldest 100
+ * @param deletedHomes the oldest 100
  */
 public record HealthDescription(
         int unavailable,
@@ -21,7 +22,27 @@ public record HealthDescription(
         @Nullable Replication metadata,
         Map<TopicPartition, Replication> impaired,
         Map<Integer, String> notReady,
-        List<DrainingGroup> drainingGroups) {
+        List<DrainingGroup> drainingGroups,
+        List<DeletedHome> deletedHomes) {
+
+    /** Without deleted homes. */
+    public HealthDescription(
+            int unavailable,
+            int underReplicated,
+            @Nullable Replication metadata,
+            Map<TopicPartition, Replication> impaired,
+            Map<Integer, String> notReady,
+            List<DrainingGroup> drainingGroups) {
+        this(unavailable, underReplicated, metadata, impaired, notReady, drainingGroups, List.of());
+    }
+
+    /**
+     * A deleted topic whose records may still wait for the queues that are bound to their subjects.
+     *
+     * @param name the name that it had
+     * @param topic its present name
+     */
+    public record DeletedHome(String name, String topic, Instant deleted) {}
 
     /**
      * A deleted queue group whose dead letters have not left its topic yet.

@@ -37,6 +37,7 @@ public record MirroredTopic(
      * @param missed offsets that the source deleted before they were copied
      * @param leader an address
      * @param scheduled the number of scheduled records; 0 from nodes of version 0.2
+     * @param relayState see {@link BackupCut.Partition}
      */
     public record Partition(
             String problem,
@@ -49,7 +50,8 @@ public record MirroredTopic(
             long promotedAt,
             long missed,
             String leader,
-            long scheduled) {
+            long scheduled,
+            byte[] relayState) {
         public Partition(
                 String problem,
                 long start,
@@ -61,7 +63,19 @@ public record MirroredTopic(
                 long promotedAt,
                 long missed,
                 String leader) {
-            this(problem, start, end, highWatermark, recordsEnd, skipped, unrelayed, promotedAt, missed, leader, 0);
+            this(
+                    problem,
+                    start,
+                    end,
+                    highWatermark,
+                    recordsEnd,
+                    skipped,
+                    unrelayed,
+                    promotedAt,
+                    missed,
+                    leader,
+                    0,
+                    new byte[0]);
         }
 
         /** How many offsets from this one on can have committed records. */

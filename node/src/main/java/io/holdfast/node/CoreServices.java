@@ -1,6 +1,5 @@
 package io.holdfast.node;
 
-import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.log.LogServices;
@@ -23,7 +22,6 @@ public record CoreServices(
         NodeContext node,
         GatewayContext gateway,
         LogServices log,
-        DeletionGate deletions,
         ConsumerGroupServices consumerGroups,
         QueueServices queueGroups,
         ImagePolicies policies,

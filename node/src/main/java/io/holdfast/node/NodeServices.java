@@ -3,16 +3,15 @@ package io.holdfast.node;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.admin.AdminServices;
-import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
 import io.holdfast.node.backup.MirrorServices;
-import io.holdfast.node.backup.RelayWait;
 import io.holdfast.node.compaction.Compactor;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.connection.ProtocolMetrics;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.consumer.ConsumerGroupServices;
+import io.holdfast.node.deletion.RelayDrains;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.RunningGateways;
@@ -39,6 +38,7 @@ import io.holdfast.node.security.UserOperations;
 import io.holdfast.node.stream.StreamServices;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveLinks;
+import io.holdfast.node.subject.router.RelayWait;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.node.subject.service.SubjectServices;
 import io.holdfast.node.transaction.TransactionGate;
@@ -84,8 +84,11 @@ final class NodeServices {
         TransactionServices coordination = steps.started("transactions", new TransactionServices(node));
         TransactionGate transactions = coordination.gate();
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
-        DeletionGate deletions = new RelayWait(node);
-        steps.started("admin", new AdminServices(node, log, groups.metadata, base.channels, base.disk, deletions));
+        LiveBus bus = new LiveBus(config.live(), base.memory, base.registry);
+        router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
+        node.metadata().setPrecondition(new RelayWait(node, router));
+        steps.started("drains of the relay", new RelayDrains(node));
+        steps.started("admin", new AdminServices(node, log, groups.metadata, base.channels, base.disk));
         RecoveryServices.add(
                 node,
                 base.identity.self(),
@@ -133,15 +136,12 @@ final class NodeServices {
                 new SubjectIndexer(
                         state, base.data.resolve(DataFolders.SUBJECTS), base.disk::isNearlyFull, base.registry));
         steps.started("metric history", new MonitorServices(node, backlogs));
-        LiveBus bus = new LiveBus(config.live(), base.memory, base.registry);
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
-        router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
         CoreServices core = new CoreServices(
                 node,
                 new GatewayContext(node, operations, router),
                 log,
-                deletions,
                 consumerGroups,
                 queueGroups,
                 groups.policies,

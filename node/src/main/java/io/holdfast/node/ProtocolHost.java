@@ -65,7 +65,7 @@ public final class ProtocolHost {
         Preconditions.checkState(loggedQueues == null, "the logged queues have already started");
         loggedQueues = started(
                 "logged queues",
-                new LoggedQueues(core.node(), core.queueGroups().local(), core.deletions(), deleteQueue));
+                new LoggedQueues(core.node(), core.queueGroups().local(), deleteQueue));
         return loggedQueues;
     }
 
@@ -86,6 +86,7 @@ public final class ProtocolHost {
     RunningGateways start(Logins logins) throws IOException {
         base.protocols.all().forEach(protocol -> protocol.start(this));
         core.log().holders().protocolsStarted();
+        core.router().protocolsStarted();
         RunningGateways running = started(
                 "gateways",
                 new RunningGateways(

@@ -12,7 +12,11 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.v1.GetRoutesRequest;
 import io.holdfast.v1.GetRoutesResponse;
+import io.holdfast.v1.MessageResult;
+import io.holdfast.v1.PublishMessagesRequest;
+import io.holdfast.v1.PublishMessagesResponse;
 import io.holdfast.v1.RouteServiceGrpc;
+import io.holdfast.v1.SubjectServiceGrpc;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -74,6 +78,20 @@ class NodeStartTest {
                     .getRoutes(GetRoutesRequest.getDefaultInstance());
 
             assertThat(routes.getNodes(0).getAddress()).isEqualTo("log.invalid:17400");
+        }
+    }
+
+    @Test
+    void shouldPublishToSubjectsWithoutProtocols() throws Exception {
+        try (Node node = start();
+                NodeChannels channels = new NodeChannels(null, () -> "")) {
+            PublishMessagesRequest.Builder request = PublishMessagesRequest.newBuilder();
+            request.addRecordsBuilder().setSubject("news");
+
+            PublishMessagesResponse response = SubjectServiceGrpc.newBlockingStub(channels.to(node.address()))
+                    .publishMessages(request.build());
+
+            assertThat(response.getResultsList()).containsExactly(MessageResult.getDefaultInstance());
         }
     }
 

@@ -89,9 +89,7 @@ public final class RabbitMqPlugin implements ProtocolPlugin {
                         core.queueGroups().temporaryLetters()));
         return new Broker.Queues(
                 topology,
-                host.started(
-                        "exchanges",
-                        new ExchangeServices(node, topology, core.deletions(), logged, temporary, logged::expire)),
+                host.started("exchanges", new ExchangeServices(node, topology, logged, temporary, logged::expire)),
                 temporary,
                 host.started("consumers", new NodeConsumers(node, core.api(), core.rates(), logged, temporary)),
                 Objects.requireNonNull(deadLetters));

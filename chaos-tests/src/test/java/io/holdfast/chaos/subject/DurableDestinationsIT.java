@@ -16,6 +16,7 @@ import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.session.Device;
 import io.holdfast.client.Binding;
+import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Message;
 import io.holdfast.client.Position;
@@ -27,10 +28,7 @@ import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
-import io.holdfast.v1.DeleteQueueRequest;
-import io.holdfast.v1.DeleteTopicRequest;
-import io.holdfast.v1.ExchangeServiceGrpc;
-import io.holdfast.v1.TopicServiceGrpc;
+import io.holdfast.internal.v1.RelayCut;
 import io.nats.client.Connection;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.io.IOException;
@@ -40,6 +38,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -69,7 +68,7 @@ class DurableDestinationsIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT, RunningCluster.NATS, RunningCluster.AMQP));
         client = cluster.connect();
-        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
+        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
     }
 
     @BeforeEach
@@ -222,7 +221,7 @@ class DurableDestinationsIT {
     }
 
     @Test
-    void shouldRelayCommittedRecordsBeforeABindingEnds() throws Exception {
+    void shouldRelayCommittedRecordsAfterABindingEnds() throws Exception {
         client.topics()
                 .create(
                         "orders",
@@ -240,11 +239,12 @@ class DurableDestinationsIT {
 
         channel.queueUnbind("billing", SUBJECTS, "order.#");
 
+        awaitRelayed("orders");
         assertThat(channel.messageCount("billing")).isEqualTo(20_000);
     }
 
     @Test
-    void shouldRelayRecordsBehindAnOpenTransactionBeforeABindingEnds() throws Exception {
+    void shouldRelayOnlyTheRecordsThatWereAcceptedBeforeABindingEnded() throws Exception {
         client.topics()
                 .create(
                         "refunds",
@@ -257,13 +257,15 @@ class DurableDestinationsIT {
             producer.send(record("refunds", "refund.a", 2)).join();
 
             channel.queueUnbind("payouts", SUBJECTS, "refund.#");
+            producer.send(record("refunds", "refund.a", 3)).join();
 
+            awaitRelayed("refunds");
             assertThat(drain("payouts")).containsExactly("refund.a=0", "refund.a=2");
         }
     }
 
     @Test
-    void shouldRelayTheRecordsOfAFormerHomeBeforeABindingEnds() throws Exception {
+    void shouldRelayTheRecordsOfAFormerHomeAfterABindingEnds() throws Exception {
         client.topics()
                 .create("bids", TopicConfig.builder().subjects(List.of("bid.>")).build());
         bind("auction", "bid.#", Map.of());
@@ -275,12 +277,12 @@ class DurableDestinationsIT {
 
             channel.queueUnbind("auction", SUBJECTS, "bid.#");
 
-            assertThat(drain("auction")).containsExactly("bid.a=1");
+            assertThat(next("auction")).isEqualTo("bid.a=1");
         }
     }
 
     @Test
-    void shouldRelayTheRecordsOfAHomeByNameBeforeABindingEnds() throws Exception {
+    void shouldRelayTheRecordsOfAHomeByNameAfterABindingEnds() throws Exception {
         client.topics().create("notes", 1, 3);
         bind("pinboard", "notes", Map.of());
         try (Producer undecided = soonAborting("scribe");
@@ -297,12 +299,12 @@ class DurableDestinationsIT {
 
             channel.queueUnbind("pinboard", SUBJECTS, "notes");
 
-            assertThat(drain("pinboard")).containsExactly("notes=1");
+            assertThat(next("pinboard")).isEqualTo("notes=1");
         }
     }
 
     @Test
-    void shouldRelayAcknowledgedRecordsBeforeABindingOfAnAlternateExchangeEnds() throws Exception {
+    void shouldRelayAcknowledgedRecordsAfterTheirExchangesEnd() throws Exception {
         client.topics()
                 .create(
                         "postcards",
@@ -321,13 +323,15 @@ class DurableDestinationsIT {
             producer.send(record("postcards", "postcard.a", 1)).join();
 
             channel.queueUnbind("pigeonhole", "unsorted", "");
+            channel.exchangeDelete("sorting");
+            channel.exchangeDeclare("sorting", "fanout", true);
 
-            assertThat(drain("pigeonhole")).containsExactly("postcard.a=1");
+            assertThat(next("pigeonhole")).isEqualTo("postcard.a=1");
         }
     }
 
     @Test
-    void shouldRelayAcknowledgedRecordsBeforeTheirNamespaceIsDeleted() throws Exception {
+    void shouldRelayAcknowledgedRecordsAfterTheirNamespaceIsDeleted() throws Exception {
         client.exchanges().declareNamespace("branch");
         String topic = client.exchanges()
                 .declare(QueueDeclaration.of("sales").withNamespace("branch"))
@@ -341,7 +345,7 @@ class DurableDestinationsIT {
 
             client.exchanges().deleteNamespace("branch");
 
-            assertThat(drain("ledger")).containsExactly("sale.a=1");
+            assertThat(next("ledger")).isEqualTo("sale.a=1");
         }
     }
 
@@ -363,31 +367,6 @@ class DurableDestinationsIT {
         assertThat(List.of(next("purse"), next("purse"))).containsExactly("coin.a=0", "coin.a=1");
     }
 
-    @Test
-    void shouldNeedOnlyTheLeadersOfHomesThatTheChangeConcerns() throws Exception {
-        client.topics().create("stranded", 1, 1);
-        bind("lifeboat", "stranded", Map.of());
-        bind("bystander", "elsewhere", Map.of());
-        channel.exchangeDeclare("aside", "fanout", true);
-        channel.exchangeBind("aside", SUBJECTS, "elsewhere");
-        channel.queueBind("bystander", "aside", "");
-        try (Device device = device("sailor")) {
-            device.publish(2, "stranded=0");
-        }
-        assertThat(next("lifeboat")).isEqualTo("stranded=0");
-        int stopped = cluster.leaderOf(client, "stranded", 0);
-        cluster.stop(stopped);
-        try {
-            client.exchanges().unbind(Binding.toQueue(SUBJECTS, "bystander", "elsewhere"));
-            client.exchanges().unbind(Binding.toExchange(SUBJECTS, "aside", "elsewhere"));
-            client.topics().delete("stranded");
-
-            awaitDeleted("stranded");
-        } finally {
-            cluster.start(stopped);
-        }
-    }
-
     /** Its open transaction keeps later records from the relay for some seconds. */
     private static Producer soonAborting(String id) {
         return client.newTransactionalProducer(
@@ -395,7 +374,7 @@ class DurableDestinationsIT {
     }
 
     @Test
-    void shouldRelayAcknowledgedRecordsBeforeTheirTopicIsDeleted() throws Exception {
+    void shouldRelayAcknowledgedRecordsAfterTheirTopicIsDeleted() throws Exception {
         client.topics()
                 .create(
                         "parcels",
@@ -409,12 +388,13 @@ class DurableDestinationsIT {
 
             client.topics().delete("parcels");
 
+            awaitDrained("parcels");
             assertThat(drain("depot")).containsExactly("parcel.a=0", "parcel.a=2");
         }
     }
 
     @Test
-    void shouldDeleteRecordsForAFullQueueOnlyAfterTheSubjectsOfTheirTopic() throws Exception {
+    void shouldGiveUpTheRecordsOfADeletedTopicOnlyWhenItIsDeletedAgain() throws Exception {
         client.topics()
                 .create(
                         "cards",
@@ -425,39 +405,50 @@ class DurableDestinationsIT {
             producer.send(record("cards", "card.a", 1)).join();
         }
 
-        assertThatThrownBy(() -> TopicServiceGrpc.newBlockingStub(cluster.channel(2))
-                        .deleteTopic(
-                                DeleteTopicRequest.newBuilder().setName("cards").build()))
-                .hasMessageContaining("bound queues");
-
-        client.topics().update("cards", config -> config.subjects(List.of()));
         client.topics().delete("cards");
+
+        client.topics().delete(drainingName("cards").orElseThrow());
+        assertThat(drainingName("cards")).isEmpty();
     }
 
     @Test
-    void shouldKeepAHomeByNameWhileAFullQueueLacksItsRecords() throws Exception {
+    void shouldRelayTheRecordsOfAHomeByNameThatIsDeletedWithoutItsLeader() throws Exception {
         client.topics().create("memos", 1, 1);
         bind("tray", "memos", ROOM_FOR_ONE);
         try (Device device = device("typist")) {
             device.publish(2, "memos=0", "memos=1");
         }
-        int withoutReplica = cluster.leaderOf(client, "memos", 0) % 3 + 1;
         await(
                 "both records",
                 PATIENCE,
                 () -> client.topics().offsets("memos", Position.latest()).equals(List.of(2L)));
 
-        assertThatThrownBy(() -> TopicServiceGrpc.newBlockingStub(cluster.channel(withoutReplica))
-                        .deleteTopic(
-                                DeleteTopicRequest.newBuilder().setName("memos").build()))
-                .hasMessageContaining("bound queues");
+        await(
+                "the first record",
+                PATIENCE,
+                () -> client.mirrors()
+                        .describe("memos")
+                        .partitions()
+                        .get(0)
+                        .unrelayed()
+                        .equals(List.of(1L, 2L)));
+        int stopped = cluster.leaderOf(client, "memos", 0);
+        cluster.stop(stopped);
+        try {
+            client.exchanges().unbind(Binding.toQueue(SUBJECTS, "tray", "memos"));
+            client.topics().delete("memos");
+            awaitDeleted("memos");
+        } finally {
+            cluster.start(stopped);
+        }
+        connect();
 
         assertThat(List.of(next("tray"), next("tray"))).containsExactly("memos=0", "memos=1");
-        client.topics().delete("memos");
+        awaitDrained("memos");
     }
 
     @Test
-    void shouldKeepAQueueThatIsAHomeWhileAFullQueueLacksItsRecords() throws Exception {
+    void shouldRelayTheRecordsOfADeletedQueueThatWasAHome() throws Exception {
         client.exchanges().declare(QueueDeclaration.of("drafts"));
         bind("folder", "drafts", ROOM_FOR_ONE);
         try (Device device = device("author")) {
@@ -468,24 +459,18 @@ class DurableDestinationsIT {
                 PATIENCE,
                 () -> client.topics().offsets("drafts", Position.latest()).equals(List.of(2L)));
 
-        assertThatThrownBy(() -> ExchangeServiceGrpc.newBlockingStub(cluster.channel(1))
-                        .deleteQueue(DeleteQueueRequest.newBuilder()
-                                .setNamespace("/")
-                                .setName("drafts")
-                                .build()))
-                .hasMessageContaining("bound queues");
+        client.exchanges().deleteQueue("/", "drafts", false, false);
 
         assertThat(List.of(next("folder"), next("folder"))).containsExactly("drafts=0", "drafts=1");
-        client.exchanges().deleteQueue("/", "drafts", false, false);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldEndAnUnusedQueueOnlyAfterAFullQueueHasItsRecords(boolean autoDelete) throws Exception {
+    void shouldRelayTheRecordsOfAnUnusedQueueThatHasEnded(boolean autoDelete) throws Exception {
         String home = autoDelete ? "leaflets" : "flyers";
         String full = "stand-of-" + home;
         bind(full, home, ROOM_FOR_ONE);
-        channel.queueDeclare(home, true, false, autoDelete, autoDelete ? Map.of() : Map.of("x-expires", 3_000));
+        channel.queueDeclare(home, true, false, autoDelete, autoDelete ? Map.of() : Map.of("x-expires", 1_000));
         String consumer = channel.basicConsume(home, new DefaultConsumer(channel));
         try (Device device = device("printer")) {
             device.publish(2, home + "=0", home + "=1");
@@ -496,12 +481,39 @@ class DurableDestinationsIT {
                 () -> client.topics().offsets(home, Position.latest()).equals(List.of(2L)));
 
         channel.basicCancel(consumer);
-        channel.queueDeclare("ends-later", true, false, false, Map.of("x-expires", autoDelete ? 500 : 3_500));
-        awaitDeleted("ends-later");
-
-        assertThat(client.topics().list(home)).isNotEmpty();
-        assertThat(List.of(next(full), next(full))).containsExactly(home + "=0", home + "=1");
         awaitDeleted(home);
+
+        assertThat(List.of(next(full), next(full))).containsExactly(home + "=0", home + "=1");
+        awaitDrained(home);
+    }
+
+    private static long passedOffset(byte[] relayState) {
+        try {
+            return RelayCut.parseFrom(relayState).getRow().getProgress().getPassedOffset();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void awaitRelayed(String topic) {
+        await(
+                "the relay of " + topic,
+                PATIENCE,
+                () -> client.mirrors().describe(topic).partitions().stream()
+                        .allMatch(one -> one.problem().isEmpty()
+                                && one.end() == one.highWatermark()
+                                && one.unrelayed().isEmpty()));
+    }
+
+    private static void awaitDrained(String topic) {
+        await("the last record of " + topic, PATIENCE, () -> drainingName(topic).isEmpty());
+    }
+
+    private static Optional<String> drainingName(String topic) {
+        return client.cluster().health().deletedHomes().stream()
+                .filter(home -> home.name().equals(topic))
+                .map(HealthDescription.DeletedHome::topic)
+                .findAny();
     }
 
     private static void awaitDeleted(String topic) {
@@ -530,6 +542,12 @@ class DurableDestinationsIT {
             }
         }
         await(
+                "the stored offset of the quick queue",
+                PATIENCE,
+                () -> client.mirrors().describe("ticks").partitions().stream()
+                        .filter(one -> !one.unrelayed().isEmpty())
+                        .allMatch(one -> passedOffset(one.relayState()) == one.end()));
+        await(
                 "retention",
                 PATIENCE,
                 () -> client.topics().offsets("ticks", Position.earliest()).stream()
@@ -543,6 +561,8 @@ class DurableDestinationsIT {
             arrived.add(next("slow"));
         }
         assertThat(arrived).containsExactlyInAnyOrder("tick.a=0", "tick.a=1", "tick.a=2", "tick.a=3");
+        awaitRelayed("ticks");
+        assertThat(drain("quick")).as("repeated for the full queue").isEmpty();
     }
 
     @Test
@@ -563,6 +583,7 @@ class DurableDestinationsIT {
 
         channel.queueUnbind("payments", SUBJECTS, "pay.#");
 
+        List.of("vault", "pay.out").forEach(DurableDestinationsIT::awaitRelayed);
         assertThat(drain("payments")).containsExactly("pay.out=2");
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The part of a backup that exists only with an {@link AtomicCut}.
  *
  * @param time when the cut was complete, ISO 8601
- * @param deletedTopics they are in the backup only for the dead letters of {@code deletedGroups}
+ * @param deletedTopics they are in the backup only for the dead letters of {@code deletedGroups}, or for unrelayed records
  * @param interest consumer groups that read a topic even without an offset in it
  * @param formerSubjects by topic, for those with unrelayed or scheduled records
  */
@@ -35,8 +35,15 @@ record CutPart(
     /** The opaque state of a queue group in a partition, beyond its floor. */
     record QueueParts(String topic, String group, int partition, List<byte[]> settled, List<byte[]> deadLetters) {}
 
-    /** @param ranges the first offset of each and the offset after it, in turn */
-    record Unrelayed(String topic, int partition, List<Long> ranges) {}
+    /**
+     * @param ranges the first offset of each and the offset after it, in turn
+     * @param relayState opaque; empty below feature level 4
+     */
+    record Unrelayed(String topic, int partition, List<Long> ranges, byte[] relayState) {
+        Unrelayed {
+            relayState = Objects.requireNonNullElse(relayState, new byte[0]); // it is optional in the file
+        }
+    }
 
     record GroupOfTopic(String topic, String group) {}
 
@@ -63,17 +70,18 @@ record CutPart(
     private void addLog(BackupCut.Log log) {
         if (log.deleted()) {
             deletedTopics.add(log.topic().name());
-            return;
         }
         boolean hasWaiting = log.partitions().stream()
-                .anyMatch(one -> !one.unrelayed().isEmpty() || one.schedule().records() > 0);
+                .anyMatch(one -> !one.unrelayed().isEmpty()
+                        || (!log.deleted() && one.schedule().records() > 0));
         if (hasWaiting && !log.formerSubjects().isEmpty()) {
             formerSubjects.put(log.topic().name(), log.formerSubjects());
         }
         for (int p = 0; p < log.partitions().size(); p++) {
             List<Long> ranges = log.partitions().get(p).unrelayed();
             if (!ranges.isEmpty()) {
-                unrelayed.add(new Unrelayed(log.topic().name(), p, ranges));
+                unrelayed.add(new Unrelayed(
+                        log.topic().name(), p, ranges, log.partitions().get(p).relayState()));
             }
         }
     }

@@ -112,7 +112,8 @@ final class CutRestore {
             groups.attemptIfComplete(
                     "the records of topic " + one.topic() + " for bound queues",
                     one.topic(),
-                    () -> cuts.restoreUnrelayed(TopicPartition.of(one.topic(), one.partition()), one.ranges()));
+                    () -> cuts.restoreUnrelayed(
+                            TopicPartition.of(one.topic(), one.partition()), one.ranges(), one.relayState()));
         }
         for (CutPart.QueueParts one : cut.queues()) {
             if (!one.deadLetters().isEmpty()) {
@@ -131,7 +132,7 @@ final class CutRestore {
         }
     }
 
-    /** Deletes the topics that were restored only for their dead letters. The cluster keeps them until the letters have left. */
+    /** Deletes the topics that were restored only for their dead letters or unrelayed records. The cluster keeps them until these have left. */
     void deleteTopics(GroupRestore groups) {
         for (String topic : choice.isWhole() ? cut.deletedTopics() : List.<String>of()) {
             groups.attemptIfComplete(

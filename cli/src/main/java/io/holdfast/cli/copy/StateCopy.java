@@ -143,7 +143,16 @@ public final class StateCopy {
                         topic.name(), "the " + Part.UNRELAYED + " in topic " + topic.name(), "they wait for the rest");
                 return;
             }
-            client.backups().cuts().restoreUnrelayed(topic.to().status().partition(p), ranges);
+            byte[] state = partitions.get(p).relayState();
+            if (state.length > 0
+                    && client.cluster().describe().featureLevel() < FEATURE_LEVEL) { // older nodes would ignore it
+                failures.add(
+                        topic.name(),
+                        "the " + Part.UNRELAYED + " in topic " + topic.name(),
+                        "they need feature level " + FEATURE_LEVEL + ": run holdfast cluster upgrade");
+                return;
+            }
+            client.backups().cuts().restoreUnrelayed(topic.to().status().partition(p), ranges, state);
         }
     }
 }

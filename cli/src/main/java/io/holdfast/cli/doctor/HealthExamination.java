@@ -64,6 +64,12 @@ final class HealthExamination {
         health.drainingGroups().stream()
                 .filter(group -> group.deleted().plus(DRAIN_TIME).isBefore(now))
                 .forEach(this::draining);
+        health.deletedHomes().stream()
+                .filter(home -> home.deleted().plus(DRAIN_TIME).isBefore(now))
+                .forEach(home -> findings.warning(
+                        "the deleted topic " + home.name() + " may still have records for bound queues",
+                        "make room in these queues, or start the nodes of the topic. To give the records up: holdfast topic delete "
+                                + home.topic()));
     }
 
     private void countsOfOlderVersion() {

@@ -135,8 +135,22 @@ final class PlannedPromotion implements AutoCloseable {
                         "promote the source first: its topic " + both.from().name() + " is a mirror itself");
             }
         }
-        String behind = first(topic -> topic.isClose() ? "" : "it has not caught up");
+        String behind = deletedHomes();
+        behind = behind.isEmpty() ? first(topic -> topic.isClose() ? "" : "it has not caught up") : behind;
         return behind.isEmpty() ? members() : behind;
+    }
+
+    /** A mirror does not see deleted topics, so their records must reach the queues at the source. */
+    private String deletedHomes() {
+        HoldfastClient other = source.client();
+        return other == null
+                ? ""
+                : other.cluster().health().deletedHomes().stream()
+                        .filter(home -> choice.includes(home.name()))
+                        .map(home -> "the deleted topic " + home.name()
+                                + " has records for bound queues at the source (see holdfast doctor there)")
+                        .findFirst()
+                        .orElse("");
     }
 
     private String members() throws IOException {
@@ -168,6 +182,7 @@ final class PlannedPromotion implements AutoCloseable {
         }
         String behind =
                 first(topic -> topic.isComplete() ? "" : "it lacks records, or the source has an open transaction");
+        behind = behind.isEmpty() ? deletedHomes() : behind;
         if (!behind.isEmpty()) {
             return behind;
         }

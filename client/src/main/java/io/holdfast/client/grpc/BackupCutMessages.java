@@ -54,7 +54,8 @@ public final class BackupCutMessages {
                 cut.getUncommittedList(),
                 cut.getUnrelayedList(),
                 new BackupCut.Schedule(
-                        cut.getScheduled(), cut.getScheduleEnd(), Set.copyOf(cut.getUncommittedScheduledList())));
+                        cut.getScheduled(), cut.getScheduleEnd(), Set.copyOf(cut.getUncommittedScheduledList())),
+                cut.getRelayState().toByteArray());
     }
 
     static BackupCut.Queue queue(QueueGroupCut cut) {

@@ -123,6 +123,10 @@ public final class ClusterMessages {
                 cluster.getDrainingGroupsList().stream()
                         .map(group -> new HealthDescription.DrainingGroup(
                                 group.getName(), group.getTopic(), CommonMessages.fromProto(group.getDeleted())))
+                        .toList(),
+                cluster.getDeletedHomesList().stream()
+                        .map(home -> new HealthDescription.DeletedHome(
+                                home.getName(), home.getTopic(), CommonMessages.fromProto(home.getDeleted())))
                         .toList());
     }
 

@@ -82,7 +82,8 @@ public final class MirrorMessages {
                 one.getPromotedAt(),
                 one.getMissed(),
                 one.getLeaderAddress(),
-                one.getScheduled());
+                one.getScheduled(),
+                one.getRelayState().toByteArray());
     }
 
     public static QueuePositionCut toProto(BackupCut.QueuePosition position) {

@@ -49,7 +49,7 @@ final class DrainCommands {
         return withoutUnusedTopics(image.with(context.index(), rest));
     }
 
-    /** Removes the deleted topics that neither a group nor a backup needs. */
+    /** Removes the deleted topics that no group, bound queue or backup needs. */
     static MetadataImage withoutUnusedTopics(MetadataImage image) {
         if (image.holds().keepRecords()) {
             return image;
@@ -57,6 +57,7 @@ final class DrainCommands {
         Topics topics = image.section(Topics.class);
         for (TopicRow topic : image.topics().values()) {
             if (topic.getName().equals(Topics.drainingName(topic.getTopicId()))
+                    && !topic.hasDeletedHome()
                     && image.draining().ofTopic(topic.getTopicId()).isEmpty()) {
                 topics = topics.without(topic.getName());
             }

@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * <p>An older replica ignores a field that it does not know, and its state would differ. So each stored field that is newer than level 1
  * names its level with the option {@code feature_level}. Metadata commands are checked by {@link #requireFieldsOf}. Other writers ask {@link
- * MetadataImage#supports} first. What a command of a lower level does when it is applied never changes.
+ * MetadataImage#supports} first. What a command does when it is applied at a lower level never changes.
  */
 public final class FeatureLevel {
     /** The highest level that this version supports. */

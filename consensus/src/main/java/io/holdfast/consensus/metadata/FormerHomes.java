@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the topics that have stopped listing a subject. Derived from the {@link Topics}. Immutable. */
+/** Finds the topics that have stopped listing a subject, without deleted ones. Derived from the {@link Topics}. Immutable. */
 public final class FormerHomes {
     static final FormerHomes NONE = new FormerHomes(List.of());
 
@@ -23,7 +23,7 @@ public final class FormerHomes {
 
     private FormerHomes(Collection<TopicRow> topics) {
         topics.stream()
-                .flatMap(topic -> topic.getEndedClaimsList().stream()
+                .flatMap(topic -> ended(topic).stream()
                         .map(claim -> new FormerHome(
                                 topic.getTopicId(), SubjectFilter.parse(claim.getFilter()), claim.getEndedMs())))
                 .collect(Collectors.groupingBy(FormerHome::filter))
@@ -38,7 +38,7 @@ public final class FormerHomes {
     }
 
     private static List<EndedClaim> ended(@Nullable TopicRow topic) {
-        return topic == null ? List.of() : topic.getEndedClaimsList();
+        return topic == null || Topics.isDraining(topic.getName()) ? List.of() : topic.getEndedClaimsList();
     }
 
     public List<FormerHome> of(Subject subject) {

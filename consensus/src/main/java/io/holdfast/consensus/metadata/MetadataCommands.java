@@ -27,8 +27,9 @@ public final class MetadataCommands {
         reply.setResult(MetadataResult.METADATA_RESULT_DONE);
         CommandContext context = new CommandContext(index, nowMs, reply);
         for (MetadataSections.Registration<?> section : MetadataSections.ALL) {
-            MetadataImage after = section.commands().apply(before, command, context);
-            if (after != null) {
+            MetadataImage changed = section.commands().apply(before, command, context);
+            if (changed != null) {
+                MetadataImage after = RelayDrainCommands.keepRemovedRoutes(before, changed);
                 reply.setIndex(after.version());
                 return context.events().isEmpty()
                         ? after

@@ -3,6 +3,7 @@ package io.holdfast.consensus.metadata;
 import com.google.common.collect.ImmutableClassToInstanceMap;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
+import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.DrainingGroupRow;
 import io.holdfast.internal.v1.Founder;
 import io.holdfast.internal.v1.GroupRow;
@@ -80,10 +81,11 @@ public final class MetadataImage {
         return version;
     }
 
-    /** True only if nothing but namespaces and the reports of mirrors differ. It compares no rows, so it can be false for equal copies. */
+    /** True only if nothing but declarations and the reports of mirrors differ. It compares no rows, so it can be false for equal copies. */
     public boolean placesReplicasLike(MetadataImage other) {
         return MetadataSections.ALL.stream()
                 .allMatch(one -> one.type() == Namespaces.class
+                        || one.type() == RemovedRoutes.class
                         || one.type() == MirrorReports.class
                         || section(one.type()) == other.section(one.type()));
     }
@@ -123,6 +125,15 @@ public final class MetadataImage {
         return section(DrainingGroups.class);
     }
 
+    public RemovedRoutes removedRoutes() {
+        return section(RemovedRoutes.class);
+    }
+
+    /** Changes when a route is removed that waiting records may need. */
+    public long routesVersion() {
+        return removedRoutes().version();
+    }
+
     /** The queue groups that need the records of a partition: those of its topic, and deleted ones that still drain it. */
     public List<GroupRow> groupsUsing(GroupId partition) {
         TopicRow topic = topic(partition.topicId());
@@ -158,6 +169,26 @@ public final class MetadataImage {
     /** The exchanges, declared queues and bindings. */
     public Namespaces namespaces() {
         return section(Namespaces.class);
+    }
+
+    /** The number of exchanges, queues and bindings, with the removed ones that the relay needs. */
+    public long declarations() {
+        long rows = removedRoutes().all().size();
+        for (Namespace one : namespaces().all().values()) {
+            rows += (long) one.exchanges().size()
+                    + one.queues().size()
+                    + one.bindings().size();
+        }
+        return rows;
+    }
+
+    /** The size of their rows. */
+    public long declarationBytes() {
+        long bytes = removedRoutes().bytes();
+        for (Namespace one : namespaces().all().values()) {
+            bytes += one.bytes();
+        }
+        return bytes;
     }
 
     public Engines engines() {

@@ -20,6 +20,7 @@ final class MetadataSections {
             new Registration<>(
                     GroupSnapshots.class, GroupSnapshots.EMPTY, GroupSnapshots::of, GroupSnapshotCommands::apply),
             new Registration<>(DrainingGroups.class, DrainingGroups.EMPTY, DrainingGroups::of, DrainCommands::apply),
+            new Registration<>(RemovedRoutes.class, RemovedRoutes.EMPTY, RemovedRoutes::of, RelayDrainCommands::apply),
             new Registration<>(BackupHolds.class, BackupHolds.EMPTY, BackupHolds::of, BackupHolds::apply),
             new Registration<>(MirrorReports.class, MirrorReports.EMPTY, MirrorReports::of, MirrorCommands::apply),
             new Registration<>(Producers.class, Producers.EMPTY, Producers::of, ProducerCommands::apply),

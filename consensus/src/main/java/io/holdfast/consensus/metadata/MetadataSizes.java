@@ -28,12 +28,9 @@ public final class MetadataSizes {
             bytes += group.getConfig().getStreamConsumer().getSerializedSize();
         }
         for (Namespace namespace : image.namespaces().all().values()) {
-            long rows = (long) namespace.exchanges().size()
-                    + namespace.queues().size()
-                    + namespace.bindings().size();
-            bytes += rows * DECLARATION_BYTES + namespace.argumentValues() * ARGUMENT_BYTES + namespace.bytes();
+            bytes += namespace.argumentValues() * ARGUMENT_BYTES;
         }
-        return bytes;
+        return bytes + image.declarations() * DECLARATION_BYTES + image.declarationBytes();
     }
 
     /** What new partitions add on a node, if their replicas are spread evenly. */

@@ -47,6 +47,11 @@ public final class Namespaces implements MetadataSection {
         return byName.get(name);
     }
 
+    /** The namespace {@code /}, which cannot be deleted. */
+    public Namespace root() {
+        return Objects.requireNonNull(get(DeclaredNames.ROOT));
+    }
+
     public TrackedMap<String, Namespace> all() {
         return byName;
     }

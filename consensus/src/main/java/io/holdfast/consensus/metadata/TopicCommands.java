@@ -8,6 +8,7 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateTopicCommand;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The metadata commands about topics. {@link TopicSplits} has those that add partitions. */
@@ -160,16 +161,27 @@ final class TopicCommands {
         }
         context.reply().setTopic(topic);
         context.events().add(ClusterEvents.deletionOf(name));
+        boolean relays = RelayDrainCommands.keeps(image, topic);
         boolean stays = !Topics.isDraining(name)
-                && (image.holds().keepRecords()
+                && (relays
+                        || image.holds().keepRecords()
                         || !image.draining().ofTopic(topic.getTopicId()).isEmpty());
         return image.with(
                 context.index(),
                 image.snapshots().without(snapshot -> snapshot.getTopicId() == topic.getTopicId()),
-                stays ? topics.without(name).with(asDraining(topic)) : topics.without(name),
+                stays
+                        ? topics.without(name).with(asDraining(relays ? asDeletedHome(topic) : topic))
+                        : topics.without(name),
                 stays ? image.draining() : image.draining().withoutTopic(topic.getTopicId()),
                 image.groups().withoutTopic(name),
                 image.namespaces().withoutQueueOf(name));
+    }
+
+    /** Its subjects become former ones, for the records that were not checked when they were accepted. */
+    private TopicRow asDeletedHome(TopicRow topic) {
+        TopicRow.Builder deleted = topic.toBuilder().clearConfig();
+        deleted.getDeletedHomeBuilder().setName(topic.getName()).setDeletedMs(context.nowMs());
+        return SubjectClaims.recorded(deleted.build(), topic.getConfig().getSubjectsList(), List.of(), context.nowMs());
     }
 
     /** Its name and its subjects are free for other topics, and no retention applies. */

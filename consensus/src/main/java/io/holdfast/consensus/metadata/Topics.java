@@ -24,6 +24,9 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
     /** The system topic of consumer groups. */
     public static final String CONSUMER_GROUPS = "__consumer-groups";
 
+    /** The system topic of MQTT sessions. */
+    public static final String SESSIONS = "__holdfast-sessions";
+
     /** For the other system topics. Users have others that begin with two underscores, as programs for Kafka create them. */
     private static final String RESERVED = "__holdfast";
 
@@ -84,7 +87,7 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
         return name.equals(CONSUMER_GROUPS) || name.startsWith(RESERVED);
     }
 
-    /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}, or for {@link BackupHolds}. */
+    /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}, for the relay, or for {@link BackupHolds}. */
     public static boolean isDraining(String name) {
         return name.startsWith(DRAINING);
     }

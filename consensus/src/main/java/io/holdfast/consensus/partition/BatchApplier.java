@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.dedup.KnownId;
 import io.holdfast.consensus.dedup.MessageId;
@@ -195,11 +196,12 @@ final class BatchApplier {
 
     private SchedulePosition schedule(BatchHeader batch) {
         ScheduledBatch record = batch.getScheduled();
+        ByteString row = record.getBatch().concat(batch.getRelayTerms().toByteString());
         if (!batch.hasTransaction()) {
-            return schedule.add(record.getDueMs(), record.getBatch());
+            return schedule.add(record.getDueMs(), row);
         }
         transactions.join(batch.getTransaction());
-        return schedule.stage(batch.getTransaction(), record.getDueMs(), record.getBatch());
+        return schedule.stage(batch.getTransaction(), record.getDueMs(), row);
     }
 
     private void enterProducer(BatchHeader batch, int skip, long place, @Nullable Long dueMs, long nowMs) {

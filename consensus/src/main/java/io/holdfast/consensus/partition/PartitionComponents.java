@@ -84,7 +84,9 @@ public record PartitionComponents(
     }
 
     private static CompletableFuture<Long> append(PartitionReplica replica, ScheduledRecord record) {
-        BatchAppend append = new BatchAppend(record.batch(), null, BatchAppend.Terms.from(record.position()));
+        BatchAppend.Terms terms = BatchAppend.Terms.from(record.position())
+                .withRelay(replica.relay().termsOfDue(record.relay()));
+        BatchAppend append = new BatchAppend(record.batch(), null, terms);
         return replica.writes().append(append).thenApply(AppendResult::appendTimeMs);
     }
 }

@@ -93,7 +93,7 @@ public final class ReplicaWrites {
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<AppendResult> result = entries.append(BatchAppend.marked(parts, replica.relay()));
+        CompletableFuture<AppendResult> result = entries.append(parts);
         if (bytes > 0) {
             limits.giveBackIfRefused(bytes, List.of(result));
         }
@@ -113,6 +113,9 @@ public final class ReplicaWrites {
     private void checkRoom(List<BatchAppend> parts) {
         try {
             limits.checkRoom();
+            if (parts.get(0).terms().isRelayedNow()) {
+                replica.relay().checkRoom();
+            }
             if (!parts.get(0).terms().isPaid()) {
                 replica.stream().checkRoom(parts.get(0).bytes());
             }

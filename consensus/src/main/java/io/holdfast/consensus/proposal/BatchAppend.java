@@ -2,12 +2,12 @@ package io.holdfast.consensus.proposal;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.dedup.MessageId;
-import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.CopiedSchedule;
 import io.holdfast.internal.v1.MessageIds;
 import io.holdfast.internal.v1.RedrivenLetter;
+import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.ScheduledBatch;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.record.RecordBatch;
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms terms) {
     private static final int HEADER_BYTES = 124;
+    private static final int RELAY_FIELD_BYTES = 4;
 
     /**
      * The place of a batch in the order of its producer.
@@ -57,7 +58,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private boolean skipsLive;
         private @Nullable Long indexedMs;
         private boolean isScheduledInPayload;
-        private boolean isRelayed;
+        private @Nullable RelayTerms relay;
         private @Nullable CopiedSchedule copied;
 
         private Terms() {}
@@ -79,7 +80,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.skipsLive = skipsLive;
             copy.indexedMs = indexedMs;
             copy.isScheduledInPayload = isScheduledInPayload;
-            copy.isRelayed = isRelayed;
+            copy.relay = relay;
             copy.copied = copied;
             change.accept(copy);
             return copy;
@@ -170,6 +171,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.skipsLive = skips);
         }
 
+        /** Lets the leader relay the records to bound queues on these terms; null for other records. */
+        public Terms withRelay(@Nullable RelayTerms decided) {
+            return decided == null ? this : with(copy -> copy.relay = decided);
+        }
+
         /** Enters the batch into the partition's index of timestamps. Needs feature level 3. */
         public Terms withTimestampOf(RecordBatch batch) {
             return with(copy -> copy.indexedMs = batch.largestTimestampMs());
@@ -207,6 +213,15 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return areBytesLent;
         }
 
+        /** Whether the records wait for bound queues as soon as they are stored. */
+        public boolean isRelayedNow() {
+            return relay != null && dueMs == null;
+        }
+
+        public boolean skipsLive() {
+            return skipsLive;
+        }
+
         public boolean isPaid() {
             return isPaid;
         }
@@ -236,19 +251,6 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         return bytes;
     }
 
-    /** The parts of one batch, marked for the relay if it wants them. */
-    public static List<BatchAppend> marked(List<BatchAppend> parts, ReplicaRelay relay) {
-        BatchAppend first = parts.get(0);
-        if (!relay.wants(
-                first.sequence == null ? 0 : first.sequence.producerId,
-                first.terms.skipsLive || first.terms.redriven != null)) {
-            return parts;
-        }
-        return parts.stream()
-                .map(part -> new BatchAppend(part.bytes, part.sequence, part.terms.with(copy -> copy.isRelayed = true)))
-                .toList();
-    }
-
     public int recordCount() {
         return new RecordBatch(bytes).recordCount();
     }
@@ -264,7 +266,8 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         TransactionStamp stamp = terms.transaction;
         return HEADER_BYTES
                 + (ids == null ? 0 : ids.ids.size() * MessageId.BYTES)
-                + (stamp == null ? 0 : stamp.getSerializedSize());
+                + (stamp == null ? 0 : stamp.getSerializedSize())
+                + (terms.relay == null ? 0 : RELAY_FIELD_BYTES + terms.relay.getSerializedSize());
     }
 
     BatchHeader header() {
@@ -275,7 +278,10 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
                 .setCrc(batch.crc())
                 .setMaxTimestampMs(batch.maxTimestampMs())
                 .setSkipLive(terms.skipsLive)
-                .setRelay(terms.isRelayed);
+                .setRelay(terms.relay != null);
+        if (terms.relay != null && terms.relay.getSerializedSize() > 0) {
+            header.setRelayTerms(terms.relay);
+        }
         if (sequence != null) {
             header.setProducerId(sequence.producerId())
                     .setProducerEpoch(sequence.epoch())

@@ -1,5 +1,7 @@
 package io.holdfast.consensus.relay;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.component.AppliedEntry;
@@ -7,85 +9,123 @@ import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.BatchHeader;
+import io.holdfast.internal.v1.RelayProgress;
 import io.holdfast.internal.v1.RelayRow;
 import io.holdfast.internal.v1.RelayedCommand;
-import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.internal.v1.RemovedRoute;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of the records that have not yet reached the AMQP queues bound to their subjects. Replicated state. Not thread-safe, except for
- * {@link #first}.
+ * The offsets of the records that have not yet reached the AMQP queues bound to their subjects, and how far each queue has got. Replicated
+ * state. Not thread-safe, except for {@link #first} and {@link #size}.
  */
 public final class RelayTable implements ReplicatedTable {
     public static final TableType<RelayTable> TYPE = new TableType<>(12, RelayTable::new);
 
-    private static final int RANGE_HEAP_BYTES = 90;
+    private static final int RANGE_HEAP_BYTES = 100;
+    private static final int ROUTE_HEAP_BYTES = 500;
 
-    /** Beyond it, the last range grows. It then includes records that their publishers have routed, and queues get these twice. */
+    /**
+     * Beyond it, the last range grows. It then includes records that their publishers have routed, and queues get these twice. Only leaders
+     * of an older version come so far: see {@link ReplicaRelay#checkRoom}.
+     */
     private static final int RANGES_MAX = 100_000;
 
-    /** The first offset of each range, by the offset after it. */
-    private final NavigableMap<Long, Long> ranges = new TreeMap<>();
+    /** By the offset after each. */
+    private final NavigableMap<Long, RelayRange> ranges = new TreeMap<>();
+
+    private RelayProgress progress;
+    private List<RemovedRoute> restoredRoutes;
 
     private volatile long first;
+    private volatile int size;
     private boolean isChanged;
 
+    RelayTable(RelayRow row) {
+        RelayRange.of(row).forEach(range -> ranges.put(range.until(), range));
+        progress = row.getProgress();
+        restoredRoutes = row.getRestoredRoutesList();
+        count();
+    }
+
     private RelayTable(ComponentRows rows) throws IOException {
-        byte[] stored = rows.get(rows.headKey());
-        RelayRow row = stored == null ? RelayRow.getDefaultInstance() : RelayRow.parseFrom(stored);
-        for (int i = 0; i < row.getBoundsCount(); i += 2) {
-            ranges.put(row.getBounds(i + 1), row.getBounds(i));
-        }
-        findFirst();
+        this(RelayRow.parseFrom(Objects.requireNonNullElse(rows.get(rows.headKey()), new byte[0])));
     }
 
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
         if (isChanged) {
-            RelayRow.Builder row = RelayRow.newBuilder();
-            ranges.forEach((until, from) -> row.addBounds(from).addBounds(until));
-            rows.put(checkpoint, rows.headKey(), ranges.isEmpty() ? null : row.build());
+            RelayRow row = toRow();
+            rows.put(checkpoint, rows.headKey(), row.getSerializedSize() == 0 ? null : row);
             isChanged = false;
         }
     }
 
+    RelayRow toRow() {
+        RelayRow.Builder row = RelayRange.toRow(ranges.values()).addAllRestoredRoutes(restoredRoutes);
+        return (progress.getSerializedSize() == 0 ? row : row.setProgress(progress)).build();
+    }
+
     @Override
     public void batchAppended(BatchHeader batch, long firstOffset, int records) {
-        if (batch.getRelay() && records > 0) {
-            boolean joinsLast = ranges.containsKey(firstOffset) || ranges.size() == RANGES_MAX;
-            long from = joinsLast ? ranges.pollLastEntry().getValue() : firstOffset;
-            ranges.put(firstOffset + records, from);
-            isChanged = true;
-            findFirst();
+        if (!batch.getRelay() || records == 0) {
+            return;
         }
+        RelayRange added = new RelayRange(firstOffset, firstOffset + records, batch.getRelayTerms());
+        RelayRange last = ranges.isEmpty() ? null : ranges.lastEntry().getValue();
+        boolean isAlike = last != null && last.terms().equals(added.terms());
+        if (last != null && (size == RANGES_MAX || (isAlike && last.until() == firstOffset))) {
+            ranges.remove(last.until());
+            added = new RelayRange(last.from(), added.until(), last.terms());
+        } else if (last != null && isAlike) { // to share the memory of the terms
+            added = new RelayRange(firstOffset, added.until(), last.terms());
+        }
+        ranges.put(added.until(), added);
+        changed();
     }
 
     @Override
     public @Nullable MessageLite apply(ByteString command, AppliedEntry entry) throws IOException {
-        RelayedCommand relayed = RelayedCommand.parseFrom(command);
-        forgetBefore(relayed.getBeforeOffset());
-        for (int i = 0; i + 1 < relayed.getRestoredBoundsCount(); i += 2) {
-            restore(
-                    Math.max(entry.logStart(), relayed.getRestoredBounds(i)),
-                    Math.min(entry.logEnd(), relayed.getRestoredBounds(i + 1)));
-        }
+        apply(RelayedCommand.parseFrom(command), entry.logStart(), entry.logEnd());
         return null;
     }
 
+    void apply(RelayedCommand command, long logStart, long logEnd) {
+        RelayRow restored = command.hasRestored()
+                ? command.getRestored()
+                : RelayRow.newBuilder()
+                        .addAllBounds(command.getRestoredBoundsList())
+                        .build();
+        if (restored.hasProgress()) { // the first part, also of a restore that is repeated
+            progress = restored.getProgress();
+            forgetUnusedRoutes();
+        } else if (!command.hasRestored()) {
+            progress = command.getProgress();
+        }
+        if (restored.getRestoredRoutesCount() > 0) {
+            restoredRoutes = ImmutableList.copyOf(Iterables.concat(restoredRoutes, restored.getRestoredRoutesList()));
+        }
+        forgetBefore(command.getBeforeOffset());
+        RelayRange.of(restored).forEach(range -> restore(range.within(logStart, logEnd)));
+        changed();
+    }
+
     /** A range that overlaps a known one was restored before. */
-    private void restore(long from, long until) {
-        Map.Entry<Long, Long> next = ranges.higherEntry(from);
-        if (from < until && (next == null || next.getValue() >= until) && ranges.size() < RANGES_MAX) {
-            ranges.put(until, from);
-            isChanged = true;
-            findFirst();
+    private void restore(RelayRange range) {
+        Map.Entry<Long, RelayRange> next = ranges.higherEntry(range.from());
+        if (range.from() < range.until()
+                && (next == null || next.getValue().from() >= range.until())
+                && ranges.size() < RANGES_MAX) {
+            ranges.put(range.until(), range);
         }
     }
 
@@ -95,23 +135,46 @@ public final class RelayTable implements ReplicatedTable {
     }
 
     public void forgetBefore(long offset) {
-        if (offset > first) {
-            ranges.headMap(offset, true).clear();
-            if (!ranges.isEmpty()) {
-                ranges.merge(ranges.firstKey(), offset, Math::max);
-            }
-            isChanged = true;
-            findFirst();
+        if (offset <= first) {
+            return;
+        }
+        ranges.headMap(offset, true).clear();
+        if (ranges.isEmpty()) {
+            progress = RelayProgress.getDefaultInstance();
+        } else {
+            ranges.put(ranges.firstKey(), ranges.firstEntry().getValue().within(offset, Long.MAX_VALUE));
+        }
+        forgetUnusedRoutes();
+        changed();
+    }
+
+    private void forgetUnusedRoutes() {
+        if (!restoredRoutes.isEmpty()
+                && ranges.values().stream().allMatch(range -> range.terms().getRestoredRoutes() == 0)) {
+            restoredRoutes = List.of();
         }
     }
 
-    private void findFirst() {
-        first = ranges.isEmpty() ? Long.MAX_VALUE : ranges.firstEntry().getValue();
+    private void changed() {
+        isChanged = true;
+        count();
+    }
+
+    private void count() {
+        first = ranges.isEmpty()
+                ? Long.MAX_VALUE
+                : ranges.firstEntry().getValue().from();
+        size = ranges.size();
     }
 
     /** {@link Long#MAX_VALUE} if there is none. */
     long first() {
         return first;
+    }
+
+    /** The number of ranges. */
+    long size() {
+        return size;
     }
 
     /** The offset after the last one; 0 if there is none. */
@@ -120,18 +183,30 @@ public final class RelayTable implements ReplicatedTable {
     }
 
     /** The first ranges from an offset on. */
-    List<OffsetRange> from(long offset, int rangesMax) {
-        List<OffsetRange> found = new ArrayList<>();
-        for (Map.Entry<Long, Long> range = ranges.higherEntry(offset);
-                range != null && found.size() < rangesMax;
-                range = ranges.higherEntry(range.getKey())) {
-            found.add(new OffsetRange(Math.max(offset, range.getValue()), range.getKey()));
+    List<RelayRange> from(long offset, int rangesMax) {
+        List<RelayRange> found = new ArrayList<>();
+        for (RelayRange range : Iterables.limit(ranges.tailMap(offset, false).values(), rangesMax)) {
+            found.add(range.within(offset, Long.MAX_VALUE));
         }
         return found;
     }
 
+    RelayProgress progress() {
+        return progress;
+    }
+
+    List<RemovedRoute> restoredRoutes() {
+        return restoredRoutes;
+    }
+
+    OptionalLong routesVersion() {
+        return ranges.values().stream()
+                .mapToLong(range -> range.terms().getRoutesVersion())
+                .min();
+    }
+
     @Override
     public long heapBytes() {
-        return (long) ranges.size() * RANGE_HEAP_BYTES;
+        return (long) ranges.size() * RANGE_HEAP_BYTES + (long) restoredRoutes.size() * ROUTE_HEAP_BYTES;
     }
 }

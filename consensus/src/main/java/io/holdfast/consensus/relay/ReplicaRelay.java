@@ -1,52 +1,67 @@
 package io.holdfast.consensus.relay;
 
 import com.google.protobuf.Empty;
-import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.RelayedTopics;
+import io.holdfast.internal.v1.RelayCut;
+import io.holdfast.internal.v1.RelayProgress;
+import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.RelayedCommand;
-import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.internal.v1.RemovedRoute;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The records of a replica that its leader relays to the AMQP queues of their subjects, because their publishers do not. Any thread. */
 public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComponent {
-    private volatile Supplier<Scope> scope = () -> Scope.NONE;
+    /** Half of what a {@link RelayTable} takes, which leaves room for the batches in flight. */
+    private static final int RANGES_MAX = 50_000;
+
+    private volatile Supplier<MetadataImage> metadata = () -> MetadataImage.EMPTY;
     private volatile boolean isBlocked;
 
-    /** Guarded by this object. */
-    private long restoresBegun;
+    /** Changed under the lock of this object. */
+    private volatile long restoresBegun;
 
     private final AtomicLong restoresEnded = new AtomicLong();
-
-    /** Which new batches are relayed. */
-    public enum Scope {
-        /** The feature level does not allow it. */
-        NONE,
-        /** Those of the outboxes of MQTT sessions. */
-        OUTBOXES,
-        /** Also those that clients write to the topic, which lists subjects. */
-        ALL
-    }
 
     public ReplicaRelay(Replica replica) {
         super(replica);
     }
 
-    /** @param current is asked for each batch */
-    public void setScope(Supplier<Scope> current) {
-        scope = current;
+    /** @param current the metadata of the node */
+    public void setMetadata(Supplier<MetadataImage> current) {
+        metadata = current;
     }
 
-    /** @param isRouted whether the batch has reached the subscribers of its subjects in another way */
-    public boolean wants(long producerId, boolean isRouted) {
-        return producerId >= ProducerIdSpace.OUTBOXES_FROM
-                ? scope.get() != Scope.NONE
-                : !isRouted && scope.get() == Scope.ALL;
+    /** See {@link RelayRules#ofDue}. */
+    public @Nullable RelayTerms termsOfDue(RelayTerms accepted) {
+        return RelayRules.ofDue(metadata.get(), replica().group().group().topicId(), accepted);
+    }
+
+    /** @throws Refusal if no further records may wait. Its reason lets every sender try again */
+    public void checkRoom() {
+        if (replica().number(RelayTable.TYPE, RelayTable::size) >= RANGES_MAX) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_OVERLOADED,
+                    "make room in the queues that are bound to this topic's subjects: " + RANGES_MAX
+                            + " ranges of records wait for them",
+                    Duration.ofSeconds(1));
+        }
     }
 
     /** The first offset that retention and compaction must keep; {@link Long#MAX_VALUE} if there is none. */
@@ -60,40 +75,96 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
     }
 
     /** The first unfinished ranges from an offset on. */
-    public List<OffsetRange> unfinished(long from, int rangesMax) {
+    public List<RelayRange> unfinished(long from, int rangesMax) {
         return replica().ask(RelayTable.TYPE, table -> table.from(from, rangesMax));
     }
 
-    /** Changes with each {@link #restore}, whose ranges can lie before the offset that a relay has reached. */
+    /** Where a new leader continues. */
+    public RelayProgress progress() {
+        return replica().ask(RelayTable.TYPE, RelayTable::progress);
+    }
+
+    /** False if no binding can take a waiting record to a queue. */
+    public boolean mayHaveQueues() {
+        MetadataImage image = metadata.get();
+        TopicRow topic = image.topic(replica().group().group().topicId());
+        return topic != null && RelayedTopics.hasRoutes(image, topic);
+    }
+
+    /** See {@link RelayRules#subject}. */
+    public @Nullable Subject subject(TopicRow topic, RelayTerms terms, LogRecord record) {
+        return RelayRules.subject(metadata.get(), topic, terms, record);
+    }
+
+    /** The removed routes that records on these terms use, the newest first. */
+    public List<RemovedRoute> removedRoutes(MetadataImage image, RelayTerms terms) {
+        List<RemovedRoute> restored =
+                terms.getRestoredRoutes() == 0 ? List.of() : replica().ask(RelayTable.TYPE, RelayTable::restoredRoutes);
+        return Stream.concat(
+                        image.removedRoutes().after(terms.getRoutesVersion()).stream(),
+                        restored.stream().limit(Integer.toUnsignedLong(terms.getRestoredRoutes())))
+                .toList();
+    }
+
+    /** The unfinished records need the routes that were removed after this version. Empty without such records. */
+    public OptionalLong routesVersion() {
+        return needed() == Long.MAX_VALUE
+                ? OptionalLong.empty()
+                : replica().ask(RelayTable.TYPE, RelayTable::routesVersion);
+    }
+
+    /** The number of restores that have ended. Their ranges can lie before the offset that a relay has reached. */
     public long generation() {
         return restoresEnded.get();
     }
 
-    /**
-     * Proposes to forget the records before an offset. Repeat it until {@link #needed} shows that.
-     *
-     * @param generation in which the caller has begun to read the ranges. Nothing happens during or after a later restore
-     */
-    public synchronized void finish(long beforeOffset, long generation) {
-        if (generation != restoresBegun) {
-            return;
-        }
-        replica()
-                .proposeQuietly(
-                        RelayTable.TYPE,
-                        RelayedCommand.newBuilder()
-                                .setBeforeOffset(beforeOffset)
-                                .build());
+    /** Whether no restore has begun that this generation does not count. */
+    public boolean isCurrent(long generation) {
+        return generation == restoresBegun;
     }
 
-    /** Adds unfinished ranges from a backup: the first offset of each and the offset after it, in turn. The replica must be open. */
-    public synchronized CompletableFuture<?> restore(List<Long> bounds) {
-        CompletableFuture<?> applied = replica()
-                .propose(
-                        RelayTable.TYPE,
-                        RelayedCommand.newBuilder().addAllRestoredBounds(bounds).build(),
-                        Empty.parser());
-        restoresBegun++;
+    /**
+     * Proposes to forget the records before an offset. Repeat it until {@link #needed} and {@link #progress} show that.
+     *
+     * @param progress must be empty below feature level 4
+     * @param generation in which the caller has begun to read the ranges. Nothing happens during or after a later restore
+     */
+    public synchronized void finish(long beforeOffset, RelayProgress progress, long generation) {
+        if (isCurrent(generation)) {
+            RelayedCommand.Builder command = RelayedCommand.newBuilder().setBeforeOffset(beforeOffset);
+            replica()
+                    .proposeQuietly(
+                            RelayTable.TYPE,
+                            (progress.getSerializedSize() == 0 ? command : command.setProgress(progress)).build());
+        }
+    }
+
+    /** The state of the records before an offset, for {@link #restore(RelayCut)}. Empty if none waits, and below feature level 4. */
+    public RelayCut cut(long end) {
+        MetadataImage image = metadata.get(); // first: a route is forgotten only after its records
+        return image.supports(FeatureLevel.FOURTH)
+                ? RelayCuts.take(replica().ask(RelayTable.TYPE, RelayTable::toRow), image, end)
+                : RelayCut.getDefaultInstance();
+    }
+
+    /** Adds the records of a cut. The replica must be open, and the cluster at feature level 4. */
+    public CompletableFuture<Empty> restore(RelayCut cut) {
+        return propose(RelayCuts.commands(cut, metadata.get()));
+    }
+
+    /** Adds unfinished ranges without terms: the first offset of each and the offset after it, in turn. The replica must be open. */
+    public CompletableFuture<Empty> restore(List<Long> bounds) {
+        return propose(
+                List.of(RelayedCommand.newBuilder().addAllRestoredBounds(bounds).build()));
+    }
+
+    private synchronized CompletableFuture<Empty> propose(List<RelayedCommand> parts) {
+        restoresBegun = restoresBegun + 1;
+        CompletableFuture<Empty> applied = CompletableFuture.completedFuture(Empty.getDefaultInstance());
+        for (RelayedCommand part : parts) {
+            // Not on the apply thread, which completes the part before.
+            applied = applied.thenComposeAsync(ok -> replica().propose(RelayTable.TYPE, part, Empty.parser()));
+        }
         return applied.whenComplete((reply, failure) -> restoresEnded.incrementAndGet());
     }
 

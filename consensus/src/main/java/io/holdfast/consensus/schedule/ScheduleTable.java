@@ -243,7 +243,7 @@ public final class ScheduleTable implements ReplicatedTable {
                 first[0] = false;
                 bound(record.position());
             }
-            room[0] -= record.batch().remaining();
+            room[0] -= record.row().remaining();
             boolean fits = due.isEmpty() || (due.size() < recordsMax && room[0] >= 0);
             if (record.position().dueMs() > untilMs || !fits) {
                 return false;
@@ -259,7 +259,7 @@ public final class ScheduleTable implements ReplicatedTable {
         List<ScheduledRecord> list = new ArrayList<>();
         long[] room = {bytesMax};
         scan(from.compareTo(lowerBound) < 0 ? lowerBound : from, record -> {
-            room[0] -= record.batch().remaining();
+            room[0] -= record.row().remaining();
             if (!list.isEmpty() && (list.size() >= recordsMax || room[0] < 0)) {
                 return false;
             }

@@ -19,13 +19,21 @@ import org.jspecify.annotations.Nullable;
  * exchange has no row. Immutable; a change costs O(log n) for each row that it adds or removes.
  */
 public final class Namespace {
+    /** In the namespace {@code /}, the exchange whose routing keys are subjects. */
+    public static final String SUBJECTS = "amq.topic";
+
     private static final TrackedMap<BindingKey, Binding> UNBOUND = TrackedMap.empty();
     private static final Map<String, ExchangeType> BUILT_IN = Map.of(
-            "amq.direct", ExchangeType.EXCHANGE_TYPE_DIRECT,
-            "amq.fanout", ExchangeType.EXCHANGE_TYPE_FANOUT,
-            "amq.topic", ExchangeType.EXCHANGE_TYPE_TOPIC,
-            "amq.headers", ExchangeType.EXCHANGE_TYPE_HEADERS,
-            "amq.match", ExchangeType.EXCHANGE_TYPE_HEADERS);
+            "amq.direct",
+            ExchangeType.EXCHANGE_TYPE_DIRECT,
+            "amq.fanout",
+            ExchangeType.EXCHANGE_TYPE_FANOUT,
+            SUBJECTS,
+            ExchangeType.EXCHANGE_TYPE_TOPIC,
+            "amq.headers",
+            ExchangeType.EXCHANGE_TYPE_HEADERS,
+            "amq.match",
+            ExchangeType.EXCHANGE_TYPE_HEADERS);
 
     private final String name;
     private final long id;
@@ -149,7 +157,7 @@ public final class Namespace {
         return draft;
     }
 
-    /** The next version of a namespace. Rows that it adds must not exist yet. One thread. */
+    /** The next version of a namespace. A row that it adds replaces an existing one, but then counts twice for the sizes. One thread. */
     public static final class Draft {
         private final String name;
         private final long id;

@@ -19,9 +19,16 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.MetadataReply;
+import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.QueueName;
+import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
+import io.holdfast.internal.v1.RegisterNodeCommand;
+import io.holdfast.internal.v1.RelayDrainsCommand;
+import io.holdfast.internal.v1.RemovedRoute;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TopologyCommand;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.DeclaredQueue;
@@ -34,6 +41,7 @@ import io.holdfast.v1.TemporaryPlace;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TypedValue;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +128,77 @@ class TopologyCommandsTest {
 
     private static Binding.Builder binding(String source, String queue) {
         return Binding.newBuilder().setSource(source).setQueue(queue);
+    }
+
+    /** Subjects have a home, and the queue "q" is bound to them. */
+    private DeclaredQueue relayAt(int level) throws IOException {
+        apply(MetadataCommand.newBuilder()
+                .setRegisterNode(RegisterNodeCommand.newBuilder()
+                        .setNode(NodeRow.newBuilder().setNodeId(1).setFeatureLevel(level))));
+        apply(MetadataCommand.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevelCommand.newBuilder().setLevel(level)));
+        CreateTopicCommand.Builder home = CreateTopicCommand.newBuilder().setName("home");
+        home.getConfigBuilder().addSubjects("tick.>");
+        topic(home);
+        DeclaredQueue queue = logged("/", "q", 0).getQueue();
+        apply(inRoot().setBind(binding("amq.topic", "q")));
+        return queue;
+    }
+
+    private void unbindAndDeleteTheHome() throws IOException {
+        apply(inRoot().setUnbind(binding("amq.topic", "q")));
+        apply(MetadataCommand.newBuilder()
+                .setDeleteTopic(DeleteTopicCommand.newBuilder().setName("home")));
+    }
+
+    @Test
+    void shouldKeepNothingForTheRelayAtLevel3() throws IOException {
+        relayAt(FeatureLevel.THIRD);
+
+        unbindAndDeleteTheHome();
+
+        assertThat(image.topics()).containsOnlyKeys("q");
+        assertThat(image.toRow(index, 1, 0).hasRemovedRoutes()).isFalse();
+    }
+
+    @Test
+    void shouldKeepAHomeAndItsBindingThroughASnapshotUntilTheyAreUnused() throws IOException {
+        relayAt(FeatureLevel.FOURTH);
+        unbindAndDeleteTheHome();
+        image = MetadataImage.of(image.toRow(index, 1, 0));
+        TopicRow home = RelayedTopics.deleted(image).findAny().orElseThrow();
+        long version = image.routesVersion();
+        assertThat(image.removedRoutes().after(version - 1)).hasSize(1);
+        assertThat(image.homes().former().of(Subject.parse("tick.a"))).isEmpty();
+
+        apply(MetadataCommand.newBuilder()
+                .setRelayDrains(RelayDrainsCommand.newBuilder()
+                        .addDrainedTopicIds(home.getTopicId())
+                        .setUnusedRoutesVersion(version)));
+
+        assertThat(image.topics()).containsOnlyKeys("q");
+        assertThat(image.removedRoutes()).isEqualTo(new RemovedRoutes(List.of(), version));
+    }
+
+    @Test
+    void shouldKeepARemovedBindingOnceAndOnlyWhileItsLoggedQueueExists() throws IOException {
+        DeclaredQueue queue = relayAt(FeatureLevel.FOURTH);
+        temporary("brief");
+
+        for (Binding.Builder one : List.of(
+                binding("amq.topic", "q"),
+                binding("amq.topic", "q"),
+                binding("amq.topic", "brief"),
+                binding("amq.direct", "q"))) {
+            apply(inRoot().setBind(one));
+            apply(inRoot().setUnbind(one));
+        }
+
+        assertThat(image.removedRoutes().all())
+                .map(RemovedRoute::getBinding)
+                .containsExactly(binding("amq.topic", "q").build());
+        delete(queue);
+        assertThat(image.removedRoutes().all()).isEmpty();
     }
 
     @Test

@@ -211,7 +211,7 @@ class ScheduleSimulationTest {
     private static List<String> text(List<ScheduledRecord> records) {
         return records.stream()
                 .map(record ->
-                        record.position() + " " + UTF_8.decode(record.batch().duplicate()))
+                        record.position() + " " + UTF_8.decode(record.row().duplicate()))
                 .toList();
     }
 

@@ -10,14 +10,9 @@ public final class AdminServices implements AutoCloseable {
     private final EngineWatch engine;
 
     public AdminServices(
-            NodeContext node,
-            LogServices log,
-            MetadataReplica metadata,
-            NodeChannels channels,
-            DiskFacts disk,
-            DeletionGate deletions) {
+            NodeContext node, LogServices log, MetadataReplica metadata, NodeChannels channels, DiskFacts disk) {
         engine = new EngineWatch(node, disk);
-        node.api().add(new TopicOperations(node, log.trims(), deletions).service());
+        node.api().add(new TopicOperations(node, log.trims()).service());
         node.api().add(new RouteOperations(node).service());
         node.api().add(new ClusterOperations(node, metadata, channels, disk, engine, log.holders()).service());
     }

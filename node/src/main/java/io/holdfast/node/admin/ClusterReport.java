@@ -3,6 +3,7 @@ package io.holdfast.node.admin;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
+import io.holdfast.consensus.metadata.RelayedTopics;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DrainingGroupRow;
@@ -103,6 +104,15 @@ final class ClusterReport {
                     .sorted(Comparator.comparingLong(DrainingGroupRow::getDeletedMs))
                     .limit(DRAINING_MAX)
                     .forEach(row -> response.addDrainingGroups(toApi(row, image)));
+            RelayedTopics.deleted(image)
+                    .sorted(Comparator.comparingLong(
+                            topic -> topic.getDeletedHome().getDeletedMs()))
+                    .limit(DRAINING_MAX)
+                    .forEach(topic -> response.addDeletedHomesBuilder()
+                            .setName(topic.getDeletedHome().getName())
+                            .setTopic(topic.getName())
+                            .setDeleted(
+                                    Timestamps.fromMillis(topic.getDeletedHome().getDeletedMs())));
         }
     }
 

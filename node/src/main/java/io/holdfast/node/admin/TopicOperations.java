@@ -70,10 +70,8 @@ public final class TopicOperations {
     private final Limits limits;
     private final StateMemory memory;
     private final TopicUpdates updates;
-    private final DeletionGate deletions;
 
-    TopicOperations(NodeContext node, Trims trims, DeletionGate deletions) {
-        this.deletions = deletions;
+    TopicOperations(NodeContext node, Trims trims) {
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
@@ -258,18 +256,9 @@ public final class TopicOperations {
     }
 
     private CompletableFuture<DeleteTopicResponse> deleteTopic(RequestContext context, DeleteTopicRequest request) {
-        checkIdentity(request);
-        return deletions.beforeDeleting(context, request.getName()).thenCompose(ok -> delete(context, request));
-    }
-
-    private void checkIdentity(DeleteTopicRequest request) {
         if (request.getTopicId() != 0) {
             state.topic(request.getName(), request.getTopicId());
         }
-    }
-
-    private CompletableFuture<DeleteTopicResponse> delete(RequestContext context, DeleteTopicRequest request) {
-        checkIdentity(request); // another topic may have got the name during the wait
         Duration left = context.left();
         MetadataCommand command = MetadataCommand.newBuilder()
                 .setDeleteTopic(DeleteTopicCommand.newBuilder()

@@ -101,12 +101,17 @@ final class ClusterCut {
         }
     }
 
-    /** Those of users, and the deleted ones whose dead letters wait. */
+    /** Those of users, and the deleted ones whose dead letters wait, or whose records may wait for bound queues. */
     private static List<TopicRow> topics(MetadataImage image) {
         return image.topics().values().stream()
-                .filter(topic -> !Topics.isSystem(topic.getName())
-                        || !image.draining().ofTopic(topic.getTopicId()).isEmpty())
+                .filter(topic -> topic.hasDeletedHome() || isKept(image, topic))
                 .toList();
+    }
+
+    /** Whether the cut has a topic even if none of its records waits for a bound queue. */
+    private static boolean isKept(MetadataImage image, TopicRow topic) {
+        return !Topics.isSystem(topic.getName())
+                || !image.draining().ofTopic(topic.getTopicId()).isEmpty();
     }
 
     private CompletableFuture<?> readPositions(MetadataImage image) {
@@ -168,7 +173,12 @@ final class ClusterCut {
     private TakeCutResponse response(MetadataImage image) {
         TakeCutResponse.Builder response =
                 TakeCutResponse.newBuilder().setHeader(node.headers().header());
-        topics(image).forEach(topic -> response.addTopics(topicCut(image, topic)));
+        topics(image).stream()
+                .filter(topic -> isKept(image, topic)
+                        || EachPartition.of(topic)
+                                .anyMatch(partition ->
+                                        end(partition).getPartition().getUnrelayedCount() > 0))
+                .forEach(topic -> response.addTopics(topicCut(image, topic)));
         positions.values().stream()
                 .flatMap(shard -> shard.getConsumerGroupsList().stream())
                 .sorted(Comparator.comparing(group -> group.getGroup().getName()))

@@ -1,5 +1,6 @@
 package io.holdfast.node.backup;
 
+import com.google.common.collect.Lists;
 import io.holdfast.consensus.consumer.ConsumerGroupTable;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -24,10 +25,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Asks the leader of a partition for its part of a cut. A hibernated partition answers from its checkpoint. Any thread. */
-final class PartitionCuts {
+public final class PartitionCuts {
     private final NodeContext node;
 
-    PartitionCuts(NodeContext node) {
+    public PartitionCuts(NodeContext node) {
         this.node = node;
     }
 
@@ -49,7 +50,7 @@ final class PartitionCuts {
                 .build();
     }
 
-    CompletableFuture<CutEndResponse> end(RequestContext context, CutEndRequest request) {
+    public CompletableFuture<CutEndResponse> end(RequestContext context, CutEndRequest request) {
         GroupId partition = GroupId.ofPartition(request.getTopicId(), request.getPartition());
         return node.forwarder()
                 .run(
@@ -71,11 +72,20 @@ final class PartitionCuts {
         cut.setEndOffset(end)
                 .setSkipped(replica.log().skipped().within(cut.getStartOffset(), end))
                 .addAllUncommitted(bounds(replica.ask(OpenTransactions.TYPE, OpenTransactions::records), end))
-                .addAllUnrelayed(bounds(replica.relay().unfinished(0, Integer.MAX_VALUE), end));
+                .addAllUnrelayed(unrelayed(replica, end))
+                .setRelayState(replica.relay().cut(end).toByteString());
         return response.setPartition(cut).build();
     }
 
-    static List<Long> bounds(List<OffsetRange> ranges, long end) {
+    static List<Long> unrelayed(PartitionReplica replica, long end) {
+        return bounds(
+                Lists.transform(
+                        replica.relay().unfinished(0, Integer.MAX_VALUE),
+                        range -> new OffsetRange(range.from(), range.until())),
+                end);
+    }
+
+    private static List<Long> bounds(List<OffsetRange> ranges, long end) {
         return ranges.stream()
                 .filter(range -> range.from() < end)
                 .flatMap(range -> Stream.of(range.from(), Math.min(end, range.until())))

@@ -3,6 +3,8 @@ package io.holdfast.node.backup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -11,7 +13,9 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DeathCause;
 import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.QueueRestore;
+import io.holdfast.internal.v1.RelayCut;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.admin.FormerSubjects;
 import io.holdfast.node.log.AppendValidator;
@@ -77,10 +81,46 @@ final class ProgressRestore {
             return FormerSubjects.restore(node, context, topic, endedClaims(request.getFormerSubjectsMap()))
                     .thenApply(ok -> response());
         }
+        return restoreRelay(context, request, partition);
+    }
+
+    private CompletableFuture<RestoreProgressResponse> restoreRelay(
+            RequestContext context, RestoreProgressRequest request, GroupId partition) {
         if (request.getUnrelayedCount() > 2 * RANGES_MAX || request.getUnrelayedCount() % 2 != 0) {
             throw Refusal.invalid("send at most " + RANGES_MAX + " ranges, with two offsets each");
         }
-        return write(context, request, partition, replica -> replica.relay().restore(request.getUnrelayedList()));
+        RelayCut cut = relayCut(request.getRelayState());
+        return write(
+                context,
+                request,
+                partition,
+                replica -> markRestored(context, partition)
+                        .thenCompose(ok -> cut.hasRow()
+                                ? replica.relay().restore(cut)
+                                : replica.relay().restore(request.getUnrelayedList())));
+    }
+
+    private RelayCut relayCut(ByteString state) {
+        if (!state.isEmpty()) {
+            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the state of a relay");
+        }
+        try {
+            return RelayCut.parseFrom(state);
+        } catch (InvalidProtocolBufferException e) {
+            throw Refusal.invalid("send relay_state as TakeCut has returned it: this one is not valid");
+        }
+    }
+
+    /** So that the topic drains when it is deleted, whatever subjects and bindings the cluster has. */
+    private CompletableFuture<?> markRestored(RequestContext context, GroupId partition) {
+        MetadataImage image = node.state().image();
+        TopicRow topic = image.topic(partition.topicId());
+        if (topic == null || topic.getHasRestoredRelay() || !image.supports(FeatureLevel.FOURTH)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        MetadataCommand.Builder command = MetadataCommand.newBuilder();
+        command.getRelayDrainsBuilder().setRestoredTopicId(topic.getTopicId());
+        return node.metadata().submit(command.build(), context.left());
     }
 
     /** The oldest comes first. None ends in the future, because it would count beside the claim of another topic until then. */

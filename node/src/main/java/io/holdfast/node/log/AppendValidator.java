@@ -11,6 +11,7 @@ import io.holdfast.consensus.proposal.BatchAppend.Redriven;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.relay.RelayRules;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
@@ -81,7 +82,9 @@ public final class AppendValidator {
     /** Like {@link #append}, for batches whose producer is a node. */
     public CompletableFuture<AppendResult> appendOwn(GroupId group, ByteBuffer bytes, Sequence sequence) {
         try {
-            return append(group, List.of(check.acceptStored(state.image(), bytes)), sequence, Terms.NONE);
+            MetadataImage image = state.image();
+            Terms terms = Terms.NONE.withRelay(RelayRules.ofUnchecked(image, group.topicId()));
+            return append(group, List.of(check.acceptStored(image, bytes)), sequence, terms);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -244,10 +247,10 @@ public final class AppendValidator {
     }
 
     /** Validates a batch from a client for a partition that this node leads. Returns the batch itself, or its parts. */
-    List<RecordBatch> accept(GroupId group, Principal sender, RecordBatch batch, @Nullable Sequence sequence) {
+    List<RecordBatch> accept(
+            MetadataImage image, GroupId group, Principal sender, RecordBatch batch, @Nullable Sequence sequence) {
         try {
             PartitionReplica replica = leader(group); // checked first, because it costs less
-            MetadataImage image = state.image();
             List<RecordBatch> parts = check.accept(image, group, sender, batch);
             SubjectRules.check(image, group, parts);
             checkSessionRoom(replica, parts, sequence);

@@ -4,11 +4,13 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.AppendLimits;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Ids;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.relay.RelayRules;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -104,7 +106,10 @@ final class BatchPublisher {
         }
         RecordBatch sent =
                 terms.transaction() == null ? new RecordBatch(bytes) : new RecordBatch(bytes).withoutTransactional();
-        List<RecordBatch> accepted = appends.accept(group, sender, sent, sequence);
+        MetadataImage image = state.image();
+        List<RecordBatch> accepted = appends.accept(image, group, sender, sent, sequence);
+        Terms decided = terms.withRelay(RelayRules.ofAccepted(
+                image, group.topicId(), sequence == null ? 0 : sequence.getProducerId(), terms.skipsLive()));
         TopicConfig topic = config(group);
         long nowMs = WallClock.millis();
         List<RecordBatch> stamped = TimestampRules.apply(topic, accepted, nowMs);
@@ -118,9 +123,9 @@ final class BatchPublisher {
                             + appends.storedBytesMax() + " bytes");
         }
         if (!topic.getStampAppendTime()) {
-            return store(group, batch, parts, sequence, terms, scheduled);
+            return store(group, batch, parts, sequence, decided, scheduled);
         }
-        return store(group, batch, parts, sequence, terms, scheduled)
+        return store(group, batch, parts, sequence, decided, scheduled)
                 .thenApply(taken -> new Taken(
                         taken.last, taken.singles, taken.last.duplicate() ? taken.last.appendTimeMs() : nowMs));
     }

@@ -2,7 +2,6 @@ package io.holdfast.node.metadata;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.ClusterNodes;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.consensus.metadata.Topics;
@@ -10,7 +9,6 @@ import io.holdfast.consensus.partition.NewRecords;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
@@ -206,28 +204,13 @@ public final class ClusterState {
     }
 
     public void addReplica(GroupId group, PartitionReplica replica) {
-        replica.relay().setScope(() -> relayScope(group.topicId()));
+        replica.relay().setMetadata(this::image);
         synchronized (this) {
             replica.newRecords().watch(recordsWatcher);
             replicas.put(group, replica);
         }
         damaged.remove(group);
         changed();
-    }
-
-    private ReplicaRelay.Scope relayScope(long topicId) {
-        MetadataImage known = image;
-        TopicRow topic = known.topic(topicId);
-        if (topic == null || !known.supports(FeatureLevel.THIRD)) {
-            return ReplicaRelay.Scope.NONE;
-        }
-        return topic.getConfig().getSubjectsCount() > 0 ? ReplicaRelay.Scope.ALL : ReplicaRelay.Scope.OUTBOXES;
-    }
-
-    /** Only the sessions of MQTT leave records for the relay in a home by name. */
-    public boolean isRelayedByName(TopicRow topic) {
-        MetadataImage known = image;
-        return known.topic(SystemTopics.SESSIONS) != null && known.homes().byName(topic.getName()) != null;
     }
 
     public void removeReplica(GroupId group) {
@@ -497,7 +480,7 @@ public final class ClusterState {
         return topic == null ? isRemoved(group) : Topics.isDraining(topic.getName());
     }
 
-    /** Like {@link #isDeleted}, but false while the partition stays for its dead letters. */
+    /** Like {@link #isDeleted}, but false while the partition stays for its dead letters or for bound queues. */
     public boolean isRemoved(GroupId group) {
         MetadataImage known = image;
         return group.topicId() > 0 && group.topicId() < known.nextTopicId() && known.topic(group.topicId()) == null;

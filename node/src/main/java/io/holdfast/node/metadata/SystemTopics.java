@@ -8,7 +8,7 @@ public final class SystemTopics {
     public static final String CONSUMER_GROUPS = Topics.CONSUMER_GROUPS;
 
     /** The same for the sessions of clients. */
-    public static final String SESSIONS = "__holdfast-sessions";
+    public static final String SESSIONS = Topics.SESSIONS;
 
     /** The same for transactional ids. */
     public static final String TRANSACTIONS = "__holdfast-transactions";

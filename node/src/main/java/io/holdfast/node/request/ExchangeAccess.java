@@ -3,6 +3,7 @@ package io.holdfast.node.request;
 import static io.holdfast.v1.Action.ACTION_CONSUME;
 import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
+import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.RoutingKeySubjects;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExchangeAccess {
     /** In the namespace "/", the routing keys of this exchange are subjects. */
-    public static final String SUBJECTS = "amq.topic";
+    public static final String SUBJECTS = Namespace.SUBJECTS;
 
     private ExchangeAccess() {}
 

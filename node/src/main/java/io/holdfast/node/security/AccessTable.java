@@ -380,6 +380,9 @@ final class AccessTable {
                 .map(filter ->
                         Need.subject(ACTION_CREATE, SubjectNames.filter(filter).toString()))
                 .toList();
+        if (!request.getRelayState().isEmpty()) { // it can name any subject and any binding
+            claiming = both(claiming, List.of(Need.cluster(ACTION_ALTER)));
+        }
         return group.isEmpty()
                 ? both(List.of(Need.topic(ACTION_ALTER, topic), Need.topic(ACTION_PUBLISH, topic)), claiming)
                 : moving(ACTION_ALTER, topic, group);

@@ -21,7 +21,6 @@ import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.SealQueueResponse;
 import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
-import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
@@ -55,7 +54,6 @@ final class FeedCoordinators {
     private final FeedFailureDetector gone;
     private final Function<RollCallRequest, RollCallResponse> ownFeeds;
     private final Function<GroupRow, CompletableFuture<?>> deleteQueue;
-    private final DeletionGate deletions;
     private final Timer timer;
     private final Map<Place, FeedCoordinator> coordinators = new ConcurrentHashMap<>();
     /** Ids of the sealed groups that {@link #tick} is deleting. */
@@ -68,10 +66,8 @@ final class FeedCoordinators {
             LocalQueues queues,
             FeedFailureDetector gone,
             Function<RollCallRequest, RollCallResponse> ownFeeds,
-            DeletionGate deletions,
             Function<GroupRow, CompletableFuture<?>> deleteQueue) {
         this.node = node;
-        this.deletions = deletions;
         this.state = node.state();
         this.queues = queues;
         this.gone = gone;
@@ -281,16 +277,12 @@ final class FeedCoordinators {
                     || !queue.getDeclaration().getAutoDelete()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Boolean> isUnused =
-                    FutureFailures.caught(() -> state.image().supports(FeatureLevel.THIRD)
-                            ? deletions
-                                    .beforeDeleting(node.ownRequest(), queue)
-                                    .thenCompose(ok -> coordinator
-                                            .usage()
-                                            .seal(SealQueueRequest.newBuilder()
-                                                    .setUnusedMs(0)
-                                                    .build()))
-                            : coordinator.usage().counts(false).thenApply(counts -> counts.getConsumers() == 0));
+            CompletableFuture<Boolean> isUnused = FutureFailures.caught(() -> state.image()
+                            .supports(FeatureLevel.THIRD)
+                    ? coordinator
+                            .usage()
+                            .seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
+                    : coordinator.usage().counts(false).thenApply(counts -> counts.getConsumers() == 0));
             return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
                 LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
                 reportAgainLater.run();

@@ -17,7 +17,6 @@ import io.holdfast.internal.v1.RollCallRequest;
 import io.holdfast.internal.v1.RollCallResponse;
 import io.holdfast.internal.v1.SealQueueRequest;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.MessageReceiver;
@@ -60,7 +59,6 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     private final NodeContext node;
     private final ClusterState state;
-    private final DeletionGate deletions;
     private final Timer timer;
     private final FeedCoordinators coordinators;
     private final LeaderCalls leaders;
@@ -82,17 +80,12 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     private record Wanted(Feed feed, long lastNanos) {}
 
     /** @param deleteQueue deletes the declared queue of a group, and never fails */
-    public LoggedQueues(
-            NodeContext node,
-            LocalQueues queues,
-            DeletionGate deletions,
-            Function<GroupRow, CompletableFuture<?>> deleteQueue) {
+    public LoggedQueues(NodeContext node, LocalQueues queues, Function<GroupRow, CompletableFuture<?>> deleteQueue) {
         this.node = node;
-        this.deletions = deletions;
         state = node.state();
         timer = Timer.of(node.timer(), node.executor());
         FeedFailureDetector gone = new FeedFailureDetector(state, timer::nanoTime);
-        coordinators = new FeedCoordinators(node, queues, gone, this::rollCall, deletions, deleteQueue);
+        coordinators = new FeedCoordinators(node, queues, gone, this::rollCall, deleteQueue);
         leaders = new LeaderCalls(node, coordinators, queues);
         node.api().addInternal(coordinators.service());
         checkedGroups = state.image().groups();
@@ -152,9 +145,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
             if (unused.compareTo(after) < 0 || !state.image().supports(FeatureLevel.THIRD)) {
                 return CompletableFuture.completedFuture(after.minus(unused));
             }
-            return deletions
-                    .beforeDeleting(node.ownRequest(), queue)
-                    .thenCompose(ok -> seal(queue, SealQueueRequest.newBuilder().setUnusedMs(after.toMillis())))
+            return seal(queue, SealQueueRequest.newBuilder().setUnusedMs(after.toMillis()))
                     .thenApply(isSealed -> isSealed ? Duration.ZERO : after);
         });
     }

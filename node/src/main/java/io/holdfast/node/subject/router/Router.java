@@ -117,7 +117,14 @@ public final class Router implements AutoCloseable {
         queues = bound;
     }
 
-    /** @throws Refusal if the broker has not started yet */
+    /** A node without a broker has no bound queues. */
+    public void protocolsStarted() {
+        if (queues == null) {
+            serve(new NoQueues(node.executor()));
+        }
+    }
+
+    /** @throws Refusal if the protocols have not started yet */
     public BoundQueues queues() {
         BoundQueues bound = queues;
         if (bound == null) {

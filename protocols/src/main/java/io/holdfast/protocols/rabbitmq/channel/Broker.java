@@ -79,10 +79,9 @@ public final class Broker implements BrokerSession.Opener, AutoCloseable {
         queues.deadLetters.start(parts);
         SubjectRoutes subjects =
                 new SubjectRoutes(node.state(), parts.copies(), node.access().isEnforced());
-        relay = new LogRelay(parts, subjects, appends);
+        relay = new LogRelay(parts, new RelayRoutes(subjects), appends);
         router.serve(new SubjectQueues(parts, subjects, relay));
         bus.tap(new LiveRelay(parts, subjects));
-        exchanges.beforeUnbinding(relay::awaitAll);
         exchanges.serve(new PublishOperation(parts));
         topology.listen(listener);
         periods = new RepeatedTask(this::nextPeriod, PERIOD_MS, node.executor(), node.timer());

@@ -54,6 +54,11 @@ final class CopyRouter {
         this.deadLetters = deadLetters;
     }
 
+    /** One that knows only this version of a namespace. */
+    CopyRouter in(Namespace fixed) {
+        return new CopyRouter(state, new RoutingTable(name -> fixed), deadLetters);
+    }
+
     MessageRoute route(String namespace, String exchange, List<String> keys, BrokerMessage message) {
         return withOwnDelay(message, routes.of(namespace, exchange, keys, message, delayMs(message.headers()) > 0));
     }

@@ -2,21 +2,16 @@ package io.holdfast.protocols.rabbitmq.channel;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AwaitRelayRequest;
 import io.holdfast.internal.v1.AwaitRelayResponse;
 import io.holdfast.internal.v1.RelayServiceGrpc;
-import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.request.ApiService;
-import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.subject.RecordSubjects;
-import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.List;
@@ -24,8 +19,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Takes records from the log to the AMQP queues that are bound to their subjects, at least once. These are the records whose publishers know
@@ -38,12 +31,12 @@ final class LogRelay implements AutoCloseable {
 
     private final BrokerContext parts;
     private final NodeContext node;
-    private final SubjectRoutes routes;
+    private final RelayRoutes routes;
     private final AppendValidator appends;
     private final Map<PartitionReplica, PartitionRelay> relays = new ConcurrentHashMap<>();
     private final List<RepeatedTask> rounds;
 
-    LogRelay(BrokerContext parts, SubjectRoutes routes, AppendValidator appends) {
+    LogRelay(BrokerContext parts, RelayRoutes routes, AppendValidator appends) {
         this.parts = parts;
         this.routes = routes;
         this.appends = appends;
@@ -59,7 +52,8 @@ final class LogRelay implements AutoCloseable {
                         TICK_MS,
                         node.executor(),
                         node.timer()),
-                new RepeatedTask(this::activateClosed, CLOSED_CHECK_MS, node.executor(), node.timer()));
+                new RepeatedTask(this::activateClosed, CLOSED_CHECK_MS, node.executor(), node.timer()),
+                new RepeatedTask(routes::forgetUnused, CLOSED_CHECK_MS, node.executor(), node.timer()));
     }
 
     void wake(PartitionReplica replica) {
@@ -95,27 +89,7 @@ final class LogRelay implements AutoCloseable {
         });
     }
 
-    /** Completes when the records that all topics have acknowledged are in the queues with these names, as far as these have room. */
-    CompletableFuture<Void> awaitAll(RequestContext context, Predicate<String> queues) {
-        if (!routes.hasBindings()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        Stream<TopicRow> homes =
-                node.state().image().topics().values().stream().filter(topic -> mayHaveRecords(topic, queues));
-        RequestContext limited = context.withDeadline(context.left());
-        return EachPartition.run(homes, node.executor(), partition -> await(limited, partition));
-    }
-
-    /** Nearly every topic is a home by name. It counts only if that name leads to one of the queues. */
-    private boolean mayHaveRecords(TopicRow topic, Predicate<String> queues) {
-        if (SubjectHomes.storesSubjects(topic) || topic.getEndedClaimsCount() > 0) {
-            return true;
-        }
-        Subject name = node.state().isRelayedByName(topic) ? RecordSubjects.ofTopic(topic.getName()) : null;
-        return name != null && routes.reaches(name, queues);
-    }
-
-    /** The same for one partition and all queues. */
+    /** Completes when the committed records of a partition are in their queues, as far as these have room. */
     CompletableFuture<Void> await(RequestContext context, GroupId partition) {
         if (!routes.hasBindings() || !node.state().image().supports(FeatureLevel.THIRD)) {
             return CompletableFuture.completedFuture(null);

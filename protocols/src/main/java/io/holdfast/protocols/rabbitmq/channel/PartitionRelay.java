@@ -3,9 +3,12 @@ package io.holdfast.protocols.rabbitmq.channel;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.relay.RelayRange;
+import io.holdfast.consensus.relay.ReplicaRelay;
+import io.holdfast.internal.v1.RelayProgress;
 import io.holdfast.node.request.Errors;
-import io.holdfast.storage.log.OffsetRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Relays the records of one partition to the bound AMQP queues, during one term as its leader. One cursor serves all queues. A queue that is
- * full or does not answer gets a cursor of its own until it has caught up, so that the others go on. The partition stores only the lowest
- * offset, and the next leader begins there. Any thread; the work runs on the executor, one task at a time.
+ * full or does not answer gets a cursor of its own until it has caught up, so that the others go on. The partition stores the cursors, and the
+ * next leader continues there. Any thread; the work runs on the executor, one task at a time.
  */
 final class PartitionRelay {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRelay.class);
@@ -30,11 +33,14 @@ final class PartitionRelay {
     private static final int RECORDS_MAX = 4096;
     private static final int RANGES_MAX = 256;
 
+    /** So many cursors of lagging queues fit into a command. */
+    private static final int STORED_LAGGING_MAX = 2_000;
+
     /** Without bindings, a new leader would repeat nothing, so the offset is stored less often. */
     private static final int TICKS_PER_IDLE_SAVE = 5;
 
     private final BrokerContext parts;
-    private final SubjectRoutes routes;
+    private final RelayRoutes routes;
     private final PartitionReplica replica;
     private final long term;
     private final long generation;
@@ -51,6 +57,7 @@ final class PartitionRelay {
 
     private final AtomicBoolean awaitsCommit = new AtomicBoolean();
     private int ticks;
+    private boolean isResumed;
 
     private static final class Cursor {
         /** The records before it are finished. */
@@ -70,7 +77,7 @@ final class PartitionRelay {
         }
     }
 
-    PartitionRelay(BrokerContext parts, SubjectRoutes routes, PartitionReplica replica) {
+    PartitionRelay(BrokerContext parts, RelayRoutes routes, PartitionReplica replica) {
         this.parts = parts;
         this.routes = routes;
         this.replica = replica;
@@ -85,7 +92,7 @@ final class PartitionRelay {
         return !replica.isOpen()
                 || !replica.group().isLeader()
                 || replica.group().term() != term
-                || replica.relay().generation() != generation;
+                || !replica.relay().isCurrent(generation);
     }
 
     /** Call when the partition has new records, and when the term has ended. */
@@ -121,6 +128,7 @@ final class PartitionRelay {
             if (hasEnded()) {
                 throw replica.notLeader();
             }
+            resume();
             lagging.values().removeIf(cursor -> !cursor.isBusy && !main.isBusy && cursor.offset == main.offset);
             replica.relay().setBlocked(!lagging.isEmpty());
             advance(
@@ -135,13 +143,51 @@ final class PartitionRelay {
                     waits.headMap(lowest(cursors().filter(cursor -> !cursor.isFull)), true);
             passed.values().forEach(wait -> wait.complete(null));
             passed.clear();
-            if (saves && lowest(cursors()) > replica.relay().needed()) {
-                replica.relay().finish(lowest(cursors()), generation);
+            if (saves) {
+                save();
             }
         } catch (Refusal notLeading) {
             waits.values().forEach(wait -> wait.completeExceptionally(notLeading));
             waits.clear();
         }
+    }
+
+    /** Takes over the stored cursors, once. */
+    private void resume() {
+        if (!isResumed) {
+            RelayProgress stored = replica.relay().progress();
+            main.offset = stored.getPassedOffset();
+            stored.getLaggingMap().forEach((topicId, offset) -> {
+                Cursor cursor = new Cursor();
+                cursor.offset = offset;
+                cursor.recordsMax = 1;
+                lagging.put(topicId, cursor);
+            });
+            isResumed = true;
+        }
+    }
+
+    private void save() {
+        ReplicaRelay stored = replica.relay();
+        RelayProgress progress = progress();
+        if (lowest(cursors()) > stored.needed() || (stored.isActive() && !progress.equals(stored.progress()))) {
+            stored.finish(lowest(cursors()), progress, generation);
+        }
+    }
+
+    private RelayProgress progress() {
+        if (lagging.isEmpty() || !parts.node().state().image().supports(FeatureLevel.FOURTH)) {
+            return RelayProgress.getDefaultInstance();
+        }
+        RelayProgress.Builder progress = RelayProgress.newBuilder().setPassedOffset(main.offset);
+        lagging.forEach((topicId, cursor) -> {
+            if (progress.getLaggingCount() < STORED_LAGGING_MAX) {
+                progress.putLagging(topicId, cursor.offset);
+            } else {
+                progress.setPassedOffset(Math.min(progress.getPassedOffset(), cursor.offset));
+            }
+        });
+        return progress.build();
     }
 
     private static long lowest(Stream<Cursor> cursors) {
@@ -154,7 +200,7 @@ final class PartitionRelay {
         }
         // Before the ranges, which then have all records below it. Before the proof, which then covers their bindings.
         long stable = replica.stableOffset();
-        List<OffsetRange> ranges = replica.relay().unfinished(cursor.offset, RANGES_MAX);
+        List<RelayRange> ranges = replica.relay().unfinished(cursor.offset, RANGES_MAX);
         if (ranges.isEmpty() || ranges.get(0).from() >= stable) {
             cursor.offset = Math.max(cursor.offset, stable);
             if (!ranges.isEmpty() && awaitsCommit.compareAndSet(false, true)) {
@@ -170,7 +216,7 @@ final class PartitionRelay {
                 .recentMetadata()
                 .prove()
                 .thenComposeAsync(
-                        ok -> routes.hasBindings()
+                        ok -> replica.relay().mayHaveQueues()
                                 ? new RelayPass(parts, routes, replica, isWanted, cursor.recordsMax).run(ranges, stable)
                                 : CompletableFuture.completedFuture(new RelayPass.Result(stable, Map.of())),
                         thread)

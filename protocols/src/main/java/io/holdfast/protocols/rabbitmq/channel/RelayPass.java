@@ -3,28 +3,28 @@ package io.holdfast.protocols.rabbitmq.channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.consensus.metadata.SubjectHomes;
-import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.relay.RelayRange;
+import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.BrokerSession.Published;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.ReplicaRecords;
 import io.holdfast.node.task.FutureSequencer;
 import io.holdfast.record.LogRecord;
-import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ final class RelayPass {
     private static final long BYTES_MAX = 1 << 20;
 
     private final BrokerContext parts;
-    private final SubjectRoutes routes;
+    private final RelayRoutes routes;
     private final PartitionReplica replica;
     private final Predicate<MessageCopy> isWanted;
     private final CopySender copySender;
@@ -44,6 +44,10 @@ final class RelayPass {
     private final MemoryShare memory;
     private final List<CompletableFuture<?>> sent = new ArrayList<>();
     private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
+    /** For {@link #image}. */
+    private final Map<RelayTerms, SubjectRoutes> routesByTerms = new HashMap<>();
+
+    private MetadataImage image;
     private int recordsLeft;
     private long bytesLeft = BYTES_MAX;
     private long firstLeftOut = Long.MAX_VALUE;
@@ -56,7 +60,7 @@ final class RelayPass {
 
     RelayPass(
             BrokerContext parts,
-            SubjectRoutes routes,
+            RelayRoutes routes,
             PartitionReplica replica,
             Predicate<MessageCopy> isWanted,
             int recordsMax) {
@@ -65,6 +69,7 @@ final class RelayPass {
         this.replica = replica;
         this.isWanted = isWanted;
         recordsLeft = recordsMax;
+        image = parts.node().state().image();
         memory = parts.node().memory().share(MemoryUse.RELAYS);
         copySender = parts.newCopySender(parts.node()::ownRequest);
         sequencer = new FutureSequencer(parts.node().executor());
@@ -76,11 +81,10 @@ final class RelayPass {
      * @param ranges of the records that are due; the first begins below {@code until}
      * @throws Refusal if the records cannot be read, or the node has no memory for the first
      */
-    CompletableFuture<Result> run(List<OffsetRange> ranges, long until) {
-        TopicRow topic =
-                parts.node().state().image().topic(replica.group().group().topicId());
+    CompletableFuture<Result> run(List<RelayRange> ranges, long until) {
+        TopicRow topic = image.topic(replica.group().group().topicId());
         long end = Math.min(until, ranges.get(ranges.size() - 1).until());
-        Deque<OffsetRange> ahead = new ArrayDeque<>(ranges);
+        Deque<RelayRange> ahead = new ArrayDeque<>(ranges);
         long read = topic == null
                 ? end
                 : ReplicaRecords.read(replica, ranges.get(0).from(), end, (record, offset) -> {
@@ -90,7 +94,7 @@ final class RelayPass {
                     if (recordsLeft <= 0 || bytesLeft <= 0) {
                         firstLeftOut = Math.min(firstLeftOut, offset);
                     } else if (offset >= ahead.element().from()) {
-                        relay(topic, record, offset);
+                        relay(topic, ahead.element().terms(), record, offset);
                     }
                 });
         if (firstLeftOut == ranges.get(0).from()) {
@@ -100,8 +104,8 @@ final class RelayPass {
         return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).thenApply(ok -> result);
     }
 
-    private void relay(TopicRow topic, LogRecord record, long offset) {
-        Subject subject = subject(topic, record);
+    private void relay(TopicRow topic, RelayTerms terms, LogRecord record, long offset) {
+        Subject subject = replica.relay().subject(topic, terms, record);
         if (subject == null) {
             return;
         }
@@ -114,7 +118,7 @@ final class RelayPass {
         CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
         try {
             List<MessageCopy> copies =
-                    routes.copies(message).stream().filter(isWanted).toList();
+                    copies(message, terms).stream().filter(isWanted).toList();
             if (copies.isEmpty()) {
                 return;
             }
@@ -145,23 +149,20 @@ final class RelayPass {
         }));
     }
 
-    /**
-     * Null unless the topic is or was the home of the subject: the permission to write to a topic opens no other subjects. A record without a
-     * subject has its topic's name, but reaches queues only if the topic lists that.
-     */
-    private @Nullable Subject subject(TopicRow topic, LogRecord record) {
-        Subject subject = RecordSubjects.of(record, topic.getName());
-        if (subject == null || topic.getName().equals(SubjectHomes.FALLBACK)) {
-            return subject;
+    /** Routes again if a route was removed meanwhile, because the search may have missed it. */
+    private List<MessageCopy> copies(LiveMessage message, RelayTerms terms) {
+        while (true) {
+            List<MessageCopy> copies = routesByTerms
+                    .computeIfAbsent(
+                            terms, absent -> routes.with(image, replica.relay().removedRoutes(image, terms)))
+                    .copies(message);
+            MetadataImage now = parts.node().state().image();
+            if (now.routesVersion() == image.routesVersion()) {
+                return copies;
+            }
+            image = now;
+            routesByTerms.clear();
         }
-        SubjectHomes homes = parts.node().state().image().homes();
-        Home home = homes.of(subject);
-        boolean isHome = home != null
-                && home.topic().getTopicId() == topic.getTopicId()
-                && (!home.isByName() || RecordSubjects.subject(record.headers()) != null);
-        return isHome || homes.former().of(subject).stream().anyMatch(former -> former.topicId() == topic.getTopicId())
-                ? subject
-                : null;
     }
 
     /** A copy for a logged queue that is full or silent is no dead letter and no loss: a later pass repeats it. */

@@ -22,7 +22,6 @@ import io.holdfast.v1.TypedValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Routes the messages of subjects through {@code amq.topic}, and makes the copies for its AMQP queues. Any thread. */
@@ -30,6 +29,10 @@ final class SubjectRoutes {
     private final ClusterState state;
     private final CopyRouter copies;
     private final boolean isSecured;
+
+    /** Null to route by the present declarations. */
+    private final @Nullable Namespace fixed;
+
     private volatile Known known = new Known(MetadataImage.EMPTY, false);
 
     private record Known(MetadataImage image, boolean hasBindings) {}
@@ -39,19 +42,27 @@ final class SubjectRoutes {
             LiveMessage live, MessageRoute route, @Nullable BrokerMessage message) implements BoundQueues.Routed {}
 
     SubjectRoutes(ClusterState state, CopyRouter copies, boolean isSecured) {
+        this(state, copies, isSecured, null);
+    }
+
+    private SubjectRoutes(ClusterState state, CopyRouter copies, boolean isSecured, @Nullable Namespace fixed) {
+        this.fixed = fixed;
         this.state = state;
         this.copies = copies;
         this.isSecured = isSecured;
+    }
+
+    /** Routes by another version of the namespace {@code /}. */
+    SubjectRoutes in(Namespace root) {
+        return new SubjectRoutes(state, copies.in(root), isSecured, root);
     }
 
     boolean hasBindings() {
         MetadataImage image = state.image();
         Known now = known;
         if (now.image != image) {
-            Namespace root = image.namespaces().get(DeclaredNames.ROOT);
-            now = new Known(
-                    image,
-                    root != null && !root.bindingsFrom(ExchangeAccess.SUBJECTS).isEmpty());
+            Namespace root = fixed != null ? fixed : image.namespaces().root();
+            now = new Known(image, !root.bindingsFrom(ExchangeAccess.SUBJECTS).isEmpty());
             known = now;
         }
         return now.hasBindings;
@@ -92,13 +103,6 @@ final class SubjectRoutes {
         BrokerMessage message = live.record().headers().isEmpty() ? null : message(live);
         MessageRoute route = route(live.subject(), message == null ? BrokerMessage.EMPTY : message);
         return route.queues().isEmpty() && route.delayed().isEmpty() ? null : new Match(live, route, message);
-    }
-
-    /** Whether a message without headers comes to a logged queue with one of these names. */
-    boolean reaches(Subject subject, Predicate<String> queues) {
-        return route(subject, BrokerMessage.EMPTY).queues().stream()
-                .anyMatch(queue ->
-                        queue.hasLogged() && queues.test(queue.getDeclaration().getName()));
     }
 
     /** A binding can name the subject with or without its codes. */

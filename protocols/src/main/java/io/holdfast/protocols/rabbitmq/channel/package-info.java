@@ -21,10 +21,8 @@
  * queue gets nothing from {@code amq.topic}: a routing key often equals the name of a queue that is not bound for it. A direct reply is a
  * live message to an inbox.
  *
- * <p>Records that are written to a topic reach the queues through a relay ({@code LogRelay}). Their producer cannot wait for queues: a
- * retry is a duplicate, a transaction commits later, and a scheduled record has no producer when it is due. The leader marks such batches,
- * and the partition stores their offsets until the copies are confirmed ({@code RelayTable}). It marks them even without bindings, so that
- * appends need no lease. Below feature level 3, {@code LiveRelay} takes them from the live feed instead.
+ * <p>Records that are written to a topic reach the queues through a relay ({@code LogRelay}). See
+ * docs/design/subjects.md. Below feature level 3, {@code LiveRelay} takes them from the live feed instead.
  *
  * <p>A commit borrows a transactional id of its node, {@code __holdfast-broker-NODE-N}, because channels are too short-lived for ids of
  * their own. A commit with a single record needs none. Delayed copies are staged in the transaction. Below feature level 3, they are stored

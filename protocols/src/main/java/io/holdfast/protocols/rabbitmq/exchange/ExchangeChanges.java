@@ -17,7 +17,6 @@ import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
@@ -26,9 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Declares and deletes exchanges and bindings for AMQP, STOMP and the API, with the permissions that each step needs. Methods throw or fail
@@ -39,17 +35,12 @@ final class ExchangeChanges {
     private final StateMemory memory;
     private final Topology topology;
     private final TopologyChanges changes;
-    private volatile UnbindGate gate = (context, losing) -> CompletableFuture.completedFuture(null);
 
     ExchangeChanges(NodeContext node, Topology topology) {
         this.access = node.access();
         this.memory = node.memory().state();
         this.topology = topology;
         this.changes = topology.changes();
-    }
-
-    void beforeUnbinding(UnbindGate gate) {
-        this.gate = gate;
     }
 
     CompletableFuture<Exchange> declare(RequestContext context, Exchange asked, boolean isPlanOnly) {
@@ -93,8 +84,7 @@ final class ExchangeChanges {
         DeclarationRules.checkNotDefault(name);
         DeclarationRules.checkNotReserved("exchange", name);
         access.check(context, "DeleteExchange", ExchangeAccess.exchange(ACTION_DELETE, namespace, name));
-        Namespace root = ifUnused || planOnly ? null : rootIfRelayed(namespace, name);
-        return remove(context, root == null ? null : ExchangeGraph.queuesFrom(root, name), image -> {
+        return changes.run(context, image -> {
             Namespace found = TopologyLookups.namespace(image, namespace);
             if (ifUnused && !found.bindingsFrom(name).isEmpty()) {
                 throw Refusal.of(
@@ -156,7 +146,7 @@ final class ExchangeChanges {
 
     CompletableFuture<Boolean> unbind(RequestContext context, Binding binding, long connection) {
         List<Need> needs = checked(context, "Unbind", binding);
-        return remove(context, relayedThrough(binding), image -> {
+        return changes.run(context, image -> {
             Namespace namespace = TopologyLookups.namespace(image, binding.getNamespace());
             DeclaredQueue queue = binding.hasQueue() ? namespace.queue(binding.getQueue()) : null;
             if (queue != null && !topology.hosts().hasEnded(queue)) {
@@ -168,36 +158,6 @@ final class ExchangeChanges {
             audit(context, "Unbind", needs, namespace, binding);
             return TopologyStep.change(TopologyChanges.in(namespace.name()).setUnbind(binding));
         });
-    }
-
-    /** @param losing the queues whose records from the log may need a binding that the plan removes; null if there are none */
-    private CompletableFuture<Boolean> remove(
-            RequestContext context,
-            @Nullable Predicate<String> losing,
-            Function<MetadataImage, TopologyStep<Boolean>> plan) {
-        return losing != null
-                ? gate.beforeUnbinding(context, losing).thenCompose(ok -> changes.run(context, plan))
-                : changes.run(context, plan);
-    }
-
-    private @Nullable Predicate<String> relayedThrough(Binding binding) {
-        DeclaredQueue known = topology.queue(binding.getNamespace(), binding.getQueue());
-        boolean isDurable = binding.hasExchange() || (known != null && known.hasLogged());
-        Namespace root = isDurable ? rootIfRelayed(binding.getNamespace(), binding.getSource()) : null;
-        if (root == null) {
-            return null;
-        }
-        return binding.hasQueue() ? binding.getQueue()::equals : ExchangeGraph.queuesFrom(root, binding.getExchange());
-    }
-
-    /** Null unless records from the log can reach the exchange. */
-    private @Nullable Namespace rootIfRelayed(String namespace, String exchange) {
-        Namespace root = namespace.equals(DeclaredNames.ROOT) ? topology.view().get(namespace) : null;
-        boolean isReached = root != null
-                && (exchange.equals(ExchangeAccess.SUBJECTS)
-                        || ExchangeGraph.exchangesFrom(root, ExchangeAccess.SUBJECTS)
-                                .contains(exchange));
-        return isReached ? root : null;
     }
 
     private List<Need> checked(RequestContext context, String call, Binding binding) {

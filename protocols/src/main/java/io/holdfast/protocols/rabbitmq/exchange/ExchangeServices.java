@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rabbitmq.exchange;
 
-import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Operation;
@@ -26,15 +25,14 @@ public final class ExchangeServices implements AutoCloseable {
     public ExchangeServices(
             NodeContext node,
             Topology topology,
-            DeletionGate deletions,
             QueueReader logged,
             QueueReader temporary,
             BiFunction<DeclaredQueue, Duration, CompletableFuture<Duration>> expire) {
         this.node = node;
         this.topology = topology;
-        this.namespaces = new NamespaceChanges(node, topology, deletions);
+        this.namespaces = new NamespaceChanges(node, topology);
         this.exchanges = new ExchangeChanges(node, topology);
-        this.queues = new QueueChanges(node, topology, deletions, logged, temporary);
+        this.queues = new QueueChanges(node, topology, logged, temporary);
         this.lifetimes = new QueueLifetimes(node, topology, expire);
     }
 
@@ -45,10 +43,6 @@ public final class ExchangeServices implements AutoCloseable {
      */
     public void serve(Operation<PublishToExchangeRequest, PublishToExchangeResponse> publish) {
         node.api().add(new ExchangeOperations(node, topology, namespaces, exchanges, queues).service(publish));
-    }
-
-    public void beforeUnbinding(UnbindGate gate) {
-        exchanges.beforeUnbinding(gate);
     }
 
     /**

@@ -5,7 +5,6 @@ import static io.holdfast.v1.Action.ACTION_DELETE;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.topology.Namespace;
-import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
@@ -27,12 +26,10 @@ final class NamespaceChanges {
 
     private final AccessControl access;
     private final TopologyChanges changes;
-    private final DeletionGate deletions;
 
-    NamespaceChanges(NodeContext node, Topology topology, DeletionGate deletions) {
+    NamespaceChanges(NodeContext node, Topology topology) {
         this.access = node.access();
         this.changes = topology.changes();
-        this.deletions = deletions;
     }
 
     CompletableFuture<Boolean> declare(RequestContext context, String name) {
@@ -72,10 +69,7 @@ final class NamespaceChanges {
             return logged.isEmpty()
                     ? TopologyStep.change(TopologyChanges.in(name).setDeleteNamespace(true))
                     : new TopologyStep.First<>(
-                            QueueRemoval.command(image, logged).build(),
-                            CompletableFuture.allOf(logged.stream()
-                                    .map(queue -> deletions.beforeDeleting(context, queue))
-                                    .toArray(CompletableFuture[]::new)));
+                            QueueRemoval.command(image, logged).build());
         });
     }
 

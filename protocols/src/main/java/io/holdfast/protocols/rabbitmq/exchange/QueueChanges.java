@@ -9,7 +9,6 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.node.admin.DeletionGate;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.request.AccessControl;
@@ -48,18 +47,15 @@ final class QueueChanges {
     private final AccessControl access;
     private final Topology topology;
     private final TopologyChanges changes;
-    private final DeletionGate deletions;
     private final QueueReader logged;
     private final QueueReader temporary;
     private final SecureRandom random = new SecureRandom();
 
-    QueueChanges(
-            NodeContext node, Topology topology, DeletionGate deletions, QueueReader logged, QueueReader temporary) {
+    QueueChanges(NodeContext node, Topology topology, QueueReader logged, QueueReader temporary) {
         this.node = node;
         this.access = node.access();
         this.topology = topology;
         this.changes = topology.changes();
-        this.deletions = deletions;
         this.logged = logged;
         this.temporary = temporary;
     }
@@ -242,9 +238,7 @@ final class QueueChanges {
             if (conditions.planOnly) {
                 return CompletableFuture.completedFuture(counts.getReady());
             }
-            return deletions
-                    .beforeDeleting(context, queue)
-                    .thenCompose(ok -> close(context, queue, conditions))
+            return close(context, queue, conditions)
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)

@@ -101,7 +101,7 @@ final class TopologyChanges {
             }
             // If nothing is to do, another request may have done it a moment ago.
             return step instanceof TopologyStep.First<T> first
-                    ? first.precondition().thenCompose(ok -> submit(first.command(), reply -> decide()))
+                    ? submit(first.command(), reply -> decide())
                     : spread(node.state().image().version()).thenApply(ok -> ((TopologyStep.Done<T>) step).result());
         }
 

@@ -8,7 +8,6 @@ import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
-import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.TypedValue;
@@ -73,14 +72,8 @@ final class TopologyLimits {
     }
 
     static void checkRoom(MetadataImage image, StateMemory memory) {
-        long rows = 0;
-        long bytes = 0;
-        for (Namespace namespace : image.namespaces().all().values()) {
-            rows += namespace.exchanges().size();
-            rows += namespace.queues().size();
-            rows += namespace.bindings().size();
-            bytes += namespace.bytes();
-        }
+        long rows = image.declarations();
+        long bytes = image.declarationBytes();
         if (rows >= ROWS_MAX || bytes >= BYTES_MAX) {
             throw Refusal.invalid(
                     "delete unused exchanges, queues or bindings: together they have reached the cluster's limit of "

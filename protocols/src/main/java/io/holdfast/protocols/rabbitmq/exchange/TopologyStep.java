@@ -2,7 +2,6 @@ package io.holdfast.protocols.rabbitmq.exchange;
 
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.TopologyCommand;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The next step of a change to AMQP declarations, decided from one image of the metadata. See {@link TopologyChanges}. */
@@ -13,12 +12,8 @@ sealed interface TopologyStep<T> {
     /** The request is done if the command fits. */
     record Last<T>(TopologyCommand command, Function<MetadataReply, T> result) implements TopologyStep<T> {}
 
-    /** The request decides again after the command, which waits for its precondition. */
-    record First<T>(TopologyCommand command, CompletableFuture<Void> precondition) implements TopologyStep<T> {
-        First(TopologyCommand command) {
-            this(command, CompletableFuture.completedFuture(null));
-        }
-    }
+    /** The request decides again after the command. */
+    record First<T>(TopologyCommand command) implements TopologyStep<T> {}
 
     /** For a request that only tells whether it has changed something. */
     static TopologyStep<Boolean> unchanged() {
