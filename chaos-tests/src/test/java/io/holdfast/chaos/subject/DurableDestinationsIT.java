@@ -16,6 +16,7 @@ import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.session.Device;
 import io.holdfast.client.Binding;
+import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Message;
@@ -24,6 +25,7 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
+import io.holdfast.client.SeekTarget;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
@@ -391,6 +393,34 @@ class DurableDestinationsIT {
             awaitDrained("parcels");
             assertThat(drain("depot")).containsExactly("parcel.a=0", "parcel.a=2");
         }
+    }
+
+    @Test
+    void shouldHideADrainingTopicFromSubscribersAndGroups() throws Exception {
+        TopicConfig config =
+                TopicConfig.builder().partitions(1).subjects("flag.>").build();
+        client.topics().create("flags", config);
+        bind("mast", "flag.#", ROOM_FOR_ONE);
+        client.consumerGroups().create("watch", ConsumerGroupConfig.builder().build());
+        client.consumerGroups().seek("watch", List.of(new SeekTarget("flags", 0, Position.earliest())));
+        try (Device device = device("lookout");
+                Producer producer = client.newProducer()) {
+            device.subscribe("flag/#", 1);
+            producer.send(record("flags", "flag.a", 0)).join();
+            producer.send(record("flags", "flag.a", 1)).join();
+            assertThat(List.of(device.next().text(), device.next().text())).containsExactly("flag/a=0", "flag/a=1");
+
+            client.topics().delete("flags");
+            client.topics().create("flags", config);
+
+            device.publish(2, "flag/a=2");
+            assertThat(device.next().text()).isEqualTo("flag/a=2");
+        }
+        assertThat(drainingName("flags")).isPresent();
+        assertThat(client.consumerGroups().describe("watch").toString()).doesNotContain("deleted");
+        assertThat(client.sessions().describe("lookout").toString()).doesNotContain("deleted");
+        assertThat(List.of(next("mast"), next("mast"), next("mast")))
+                .containsExactlyInAnyOrder("flag.a=0", "flag.a=1", "flag.a=2");
     }
 
     @Test

@@ -217,7 +217,13 @@ public final class MetadataImage {
         return topics().get(name);
     }
 
-    /** The topic with this id; null if it does not exist any more. */
+    /** The topic with this id as clients see it: null also while it {@linkplain Topics#isDraining stays after its deletion}. */
+    public @Nullable TopicRow visibleTopic(long topicId) {
+        TopicRow topic = topic(topicId);
+        return topic == null || Topics.isDraining(topic.getName()) ? null : topic;
+    }
+
+    /** The topic with this id; null if it does not exist any more. A deleted one can stay for a while: see {@link #visibleTopic}. */
     public @Nullable TopicRow topic(long topicId) {
         return section(Topics.class).byId().get(topicId);
     }

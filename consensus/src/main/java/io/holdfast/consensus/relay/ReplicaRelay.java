@@ -88,7 +88,8 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
     public boolean mayHaveQueues() {
         MetadataImage image = metadata.get();
         TopicRow topic = image.topic(replica().group().group().topicId());
-        return topic != null && RelayedTopics.hasRoutes(image, topic);
+        return (topic != null && RelayedTopics.hasRoutes(image, topic))
+                || !replica().ask(RelayTable.TYPE, RelayTable::restoredRoutes).isEmpty();
     }
 
     /** See {@link RelayRules#subject}. */

@@ -95,6 +95,9 @@ final class ProgressRestore {
                 request,
                 partition,
                 replica -> markRestored(context, partition)
+                        // A lagging queue that this node does not know would count as up to date.
+                        .thenCompose(ok -> node.metadata().current(context.left()))
+                        .thenAccept(node.state()::publish)
                         .thenCompose(ok -> cut.hasRow()
                                 ? replica.relay().restore(cut)
                                 : replica.relay().restore(request.getUnrelayedList())));

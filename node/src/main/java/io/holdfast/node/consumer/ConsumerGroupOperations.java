@@ -241,7 +241,7 @@ final class ConsumerGroupOperations {
         }
         for (int i = 0; i < known.getOthersCount(); i++) {
             OffsetRow other = known.getOthers(i);
-            TopicRow topic = state.image().topic(other.getTopicId());
+            TopicRow topic = state.image().visibleTopic(other.getTopicId());
             if (topic != null) {
                 ConsumerGroupPartition owner = i < known.getOtherOwnersCount()
                         ? known.getOtherOwners(i)

@@ -2,7 +2,6 @@ package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
-import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
@@ -160,7 +159,6 @@ public final class GroupAccess {
             String call = "DeleteConsumerGroup";
             checkKeptRecords(context, call, Action.ACTION_DELETE, group, views);
             existing(views.offsetTopicIds(group))
-                    .filter(topic -> !Topics.isDraining(topic.getName()))
                     .forEach(topic ->
                             access.checkFound(context, call, topic.getName(), "all topics of group '" + group + "'"));
         }
@@ -185,7 +183,10 @@ public final class GroupAccess {
     }
 
     private Stream<TopicRow> existing(Collection<Long> topicIds) {
-        return topicIds.stream().distinct().map(id -> state.image().topic(id)).filter(Objects::nonNull);
+        return topicIds.stream()
+                .distinct()
+                .map(id -> state.image().visibleTopic(id))
+                .filter(Objects::nonNull);
     }
 
     private static Need read(String topic) {

@@ -93,7 +93,7 @@ public final class ImageTopics implements TopicSource {
     @Override
     public boolean isDeleted(long topicId) {
         MetadataImage image = state.image();
-        return topicId < image.nextTopicId() && image.topic(topicId) == null;
+        return topicId < image.nextTopicId() && image.visibleTopic(topicId) == null;
     }
 
     @Override

@@ -100,7 +100,7 @@ final class OutsideMembers {
         Map<TopicPartition, String> owners = new HashMap<>();
         members.forEach((member, owned) -> owned.forEach(partition -> owners.put(partition, member.getMemberId())));
         for (int i = 0; i < known.getOthersCount(); i++) {
-            TopicRow topic = image.topic(known.getOthers(i).getTopicId());
+            TopicRow topic = image.visibleTopic(known.getOthers(i).getTopicId());
             if (topic != null) {
                 TopicPartition partition = TopicPartition.newBuilder()
                         .setTopic(topic.getName())

@@ -3,7 +3,6 @@ package io.holdfast.node.gateway;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -53,12 +52,7 @@ public final class Catalog {
 
     /** Null if there is no such topic, or the caller may not see it. */
     public @Nullable TopicView find(RequestContext context, long topicId) {
-        return visible(context, row(topicId));
-    }
-
-    private @Nullable TopicRow row(long topicId) {
-        TopicRow found = state.image().topic(topicId);
-        return found == null || Topics.isDraining(found.getName()) ? null : found;
+        return visible(context, state.image().visibleTopic(topicId));
     }
 
     private @Nullable TopicView visible(RequestContext context, @Nullable TopicRow row) {
@@ -94,7 +88,7 @@ public final class Catalog {
      * @throws Refusal if the caller may not see the topic. It does not name the topic
      */
     public @Nullable TopicView topic(RequestContext context, MethodDescriptor<?, ?> call, long topicId) {
-        TopicRow row = row(topicId);
+        TopicRow row = state.image().visibleTopic(topicId);
         if (row == null) {
             return null;
         }

@@ -78,7 +78,7 @@ final class SessionBackups {
     }
 
     private @Nullable String nameOf(long topicId) {
-        TopicRow topic = node.state().image().topic(topicId);
+        TopicRow topic = node.state().image().visibleTopic(topicId);
         return topic == null ? null : topic.getName();
     }
 
