@@ -16,6 +16,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
     private final GroupOffsets offsets;
     private final MirroredOffsets mirrored;
     private final ConsumerGroupProgress progress;
+    private final PendingTrims trims;
     private final CoordinatedGroups coordinated;
 
     public ConsumerGroupServices(NodeContext node, TransactionGate transactions) {
@@ -26,6 +27,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
         GroupShards shards = new GroupShards(state, node.metadata());
         ShardLeaders leaders = new ShardLeaders(shards, local, node.forwarder());
         progress = new ConsumerGroupProgress(node, shards, leaders);
+        trims = local.trims();
         offsets = new GroupOffsets(state, shards, local, leaders, access, transactions);
         coordinated = new CoordinatedGroups(state, shards, local, leaders, outside, access, transactions);
         mirrored = new MirroredOffsets(node, shards, local, outside);
@@ -51,6 +53,10 @@ public final class ConsumerGroupServices implements AutoCloseable {
 
     public ConsumerGroupProgress progress() {
         return progress;
+    }
+
+    public PendingTrims trims() {
+        return trims;
     }
 
     /** For gateways that know the members of a group themselves. */

@@ -36,16 +36,42 @@ final class GroupSeek {
     CompletableFuture<List<SoughtOffset>> run(RequestContext context, SeekConsumerGroupRequest request) {
         return leaders.describe(context, request.getName())
                 .thenCompose(known -> plan(context, known, request))
-                .thenCompose(plan -> {
-                    List<SoughtOffset> sought = plan.stream().map(Step::sought).toList();
-                    return request.getPlanOnly() || plan.isEmpty()
-                            ? CompletableFuture.completedFuture(sought)
-                            : leaders.seek(context, request.getName(), command(plan))
-                                    .thenApply(ok -> sought);
-                });
+                .thenCompose(plan -> request.getPlanOnly() || plan.isEmpty()
+                        ? CompletableFuture.completedFuture(plan)
+                        : seek(context, request.getName(), plan))
+                .thenApply(done -> done.stream().map(Step::sought).toList());
     }
 
-    private record Step(SoughtOffset sought, String metadata) {}
+    private record Step(SoughtOffset sought, SeekTarget target) {
+        Step notBefore(long offset) {
+            return new Step(sought.toBuilder().setTo(Math.max(offset, sought.getTo())).build(), target);
+        }
+    }
+
+    /** A trim that began earlier does not know the new offsets. If it passes one, the group moves on to the first record. */
+    private CompletableFuture<List<Step>> seek(RequestContext context, String group, List<Step> plan) {
+        return leaders.seek(context, group, command(plan))
+                .thenCompose(ok -> GrpcFutures.all(plan.stream()
+                        .map(step -> lag.startAfterTrims(context, step.sought.getPartition()).thenApply(step::notBefore))
+                        .toList()))
+                .thenCompose(possible -> possible.equals(plan)
+                        ? CompletableFuture.completedFuture(plan)
+                        : leaders.seek(context, group, command(possible)).thenApply(ok -> {
+                            possible.forEach(GroupSeek::checkReached);
+                            return possible;
+                        }));
+    }
+
+    private static void checkReached(Step step) {
+        Start wanted = step.target.getTo();
+        if (wanted.hasOffset() && wanted.getOffset() != step.sought.getTo()) {
+            TopicPartition partition = step.sought.getPartition();
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                    "the group continues at offset " + step.sought.getTo() + " of " + partition.getTopic() + "/"
+                            + partition.getPartition() + ": offset " + wanted.getOffset() + " was deleted during this request");
+        }
+    }
 
     private CompletableFuture<List<Step>> plan(
             RequestContext context, DescribeInShardResponse known, SeekConsumerGroupRequest request) {
@@ -68,7 +94,7 @@ final class GroupSeek {
                     GroupOffsets.Committed before =
                             committed.get(new GroupOffsets.Place(partition.getTopicId(), partition.getPartition()));
                     return new Step(
-                            (before == null ? one : one.setFrom(before.offset())).build(), target.getMetadata());
+                            (before == null ? one : one.setFrom(before.offset())).build(), target);
                 }));
             }
         }
@@ -92,7 +118,7 @@ final class GroupSeek {
                     .setTopicId(one.getPartition().getTopicId())
                     .setPartition(one.getPartition().getPartition())
                     .setOffset(one.getTo())
-                    .setMetadata(step.metadata()));
+                    .setMetadata(step.target.getMetadata()));
         }
         return seek.build();
     }

@@ -31,6 +31,7 @@ final class LocalShards {
 
     private final ClusterState state;
     private final OutsideMembers outside;
+    private final PendingTrims trims = new PendingTrims();
 
     /** For questions that do not depend on members. */
     LocalShards(ClusterState state) {
@@ -40,6 +41,10 @@ final class LocalShards {
     LocalShards(ClusterState state, OutsideMembers outside) {
         this.state = state;
         this.outside = outside;
+    }
+
+    PendingTrims trims() {
+        return trims;
     }
 
     /** Asks a shard that this node leads. Activates it first if it is hibernated. */
@@ -115,6 +120,11 @@ final class LocalShards {
     CompletableFuture<MeasureLagResponse> measure(MeasureLagRequest request) {
         PartitionReplica replica =
                 state.requireReplica(GroupId.ofPartition(request.getTopicId(), request.getPartition()));
+        if (request.getAfterTrims()) {
+            return trims.whenDone(replica.group().group())
+                    .thenCompose(ok -> replica.barrier())
+                    .thenApply(ok -> measure(replica, request));
+        }
         return request.getFresh()
                 ? replica.barrier().thenApply(ok -> measure(replica, request))
                 : CompletableFuture.completedFuture(measure(replica, request));

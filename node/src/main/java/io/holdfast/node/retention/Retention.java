@@ -1,5 +1,6 @@
 package io.holdfast.node.retention;
 
+import io.holdfast.node.consumer.PendingTrims;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
@@ -48,15 +49,17 @@ public final class Retention implements AutoCloseable {
 
     private final ClusterState state;
     private final ConsumerGroupProgress streams;
+    private final PendingTrims trims;
     private final RecordHolders holders;
     private final Executor executor;
     private final RepeatedTask rounds;
     private final AtomicBoolean asking = new AtomicBoolean();
     private int round;
 
-    public Retention(NodeContext node, ConsumerGroupProgress streams, RecordHolders holders) {
+    public Retention(NodeContext node, ConsumerGroupProgress streams, PendingTrims trims, RecordHolders holders) {
         this.state = node.state();
         this.streams = streams;
+        this.trims = trims;
         this.holders = holders;
         this.executor = node.executor();
         rounds = new RepeatedTask(this::go, ROUND_MS, executor, node.timer());
@@ -146,10 +149,15 @@ public final class Retention implements AutoCloseable {
         Set<Long> topicIds = candidates.stream()
                 .map(candidate -> candidate.replica.group().group().topicId())
                 .collect(Collectors.toSet());
-        streams.of(topicIds)
-                .thenAcceptAsync(
-                        groups -> candidates.forEach(candidate -> trim(candidate, unread(candidate.replica, groups))),
-                        executor)
+        CompletableFuture<Void> registered = new CompletableFuture<>();
+        CompletableFuture<List<ConsumerGroupPositions>> positions = registered.thenCompose(ok -> streams.of(topicIds));
+        for (Candidate candidate : candidates) {
+            trims.add(
+                    candidate.replica.group().group(),
+                    positions.thenComposeAsync(groups -> trim(candidate, unread(candidate.replica, groups)), executor));
+        }
+        registered.complete(null);
+        positions
                 .whenComplete((ok, failure) -> {
                     asking.set(false);
                     if (failure != null) {
@@ -168,9 +176,9 @@ public final class Retention implements AutoCloseable {
                 .orElse(RecordHolders.NONE);
     }
 
-    private void trim(Candidate candidate, long unread) {
+    private CompletableFuture<Long> trim(Candidate candidate, long unread) {
         PartitionReplica replica = candidate.replica;
-        FutureFailures.caught(() -> {
+        return FutureFailures.caught(() -> {
                     TrimCommand trim = holders.planTrim(replica, candidate.due(unread), unread);
                     return trim == null
                             ? CompletableFuture.completedFuture(0L)
