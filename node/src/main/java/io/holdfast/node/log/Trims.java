@@ -16,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 /** Deletes the first records of a partition that this node leads, because a client asks for it. Any thread. */
 public final class Trims {
     private static final Duration PAUSE = Duration.ofMillis(200);
-    /** Even without a full queue, the relay takes a second to let go of a new record. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private final NodeContext node;
     private final AppendValidator appends;
@@ -29,16 +27,8 @@ public final class Trims {
         this.holders = holders;
     }
 
-    /** Completes with the new start offset. Deletes nothing if a holder keeps one of the records. */
+    /** Completes with the new start offset. While a holder keeps one of the records, it throws a refusal that callers retry. */
     public CompletableFuture<Long> trim(GroupId partition, long beforeOffset) {
-        return Retry.every(PAUSE, Timer.of(node.timer(), node.executor()))
-                .within(PATIENCE)
-                .run(
-                        () -> attempt(partition, beforeOffset),
-                        failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_UNAVAILABLE);
-    }
-
-    private CompletableFuture<Long> attempt(GroupId partition, long beforeOffset) {
         AppendValidator.checkMayPurge(node.state().image().topic(partition.topicId()));
         PartitionReplica replica = appends.leaderReplica(partition);
         replica.commands().checkTrim(beforeOffset); // first, because holders know only the records that are applied
