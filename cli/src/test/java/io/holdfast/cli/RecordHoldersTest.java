@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Binding;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConsumerGroupConfig;
@@ -125,6 +126,40 @@ class RecordHoldersTest {
 
         client.snapshots().delete(name);
         assertThat(client.streams().describe(name).records()).isZero();
+    }
+
+    @Test
+    void shouldNotPromiseThatAQueueWithSeveralPartitionsIsEmpty() {
+        client.exchanges().declare(QueueDeclaration.of("wide"));
+        client.topics().update("wide", config -> config.partitions(2));
+
+        assertThatThrownBy(() -> client.exchanges().deleteQueue("", "wide", false, true)).hasMessageContaining("without if-empty");
+        assertThat(client.exchanges().deleteQueue("", "wide", true, false)).isZero();
+    }
+
+    /** Retention reads the position at the end once a second, and its trim follows a moment later. */
+    @Test
+    void shouldKeepTheRecordsOfEachSeekThatSucceeds() throws InterruptedException {
+        client.topics()
+                .create("sought", TopicConfig.builder().settled(SettledRetention.INTEREST).build());
+        client.consumerGroups().create("seeker", ConsumerGroupConfig.builder().build());
+        for (int record = 0; record < 6; record++) {
+            send("sought", "a");
+            while (seek(record + 1) && seek(record)) {
+                Thread.sleep(3);
+                assertThat(logStart("sought")).isLessThanOrEqualTo(record);
+            }
+        }
+    }
+
+    private static boolean seek(long offset) {
+        try {
+            client.consumerGroups().seek("seeker", List.of(new SeekTarget("sought", 0, Position.offset(offset))));
+            return true;
+        } catch (HoldfastException e) {
+            assertThat(e).hasMessageContaining("offset");
+            return false;
+        }
     }
 
     private static void awaitHolder(String topic, String holder, long offset) throws InterruptedException {

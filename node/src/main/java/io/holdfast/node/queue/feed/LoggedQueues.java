@@ -160,11 +160,16 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                         Duration.ofNanos(counts.getConsumers() > 0 ? 0 : Durations.toNanos(counts.getUnusedFor())));
     }
 
-    /** A seal covers the consumers, and the records of the first partition. */
+    /** A seal covers the consumers, and the records of the first partition. No entry can seal several partitions together. */
     @Override
     public CompletableFuture<Boolean> closeIf(
             RequestContext context, DeclaredQueue queue, boolean isUnused, boolean isEmpty) {
         MetadataImage image = state.image();
+        boolean hasOnePartition = image.partition(queue.getLogged().getTopicId(), 1) == null;
+        if (isEmpty && !hasOnePartition && queue.getLogged().getOwnsTopic()) {
+            return CompletableFuture.failedFuture(Refusal.invalid("stop the publishers, and delete the queue without if-empty: its topic has"
+                    + " several partitions, so a message could arrive between the check and the deletion"));
+        }
         if (!image.supports(FeatureLevel.THIRD)) {
             return holdIfEmpty(queue);
         }
@@ -172,7 +177,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         if (isUnused) {
             request.setUnusedMs(0);
         }
-        if (!isEmpty || image.partition(queue.getLogged().getTopicId(), 1) == null) {
+        if (!isEmpty || hasOnePartition) {
             return seal(queue, request);
         }
         return holdIfEmpty(queue)
