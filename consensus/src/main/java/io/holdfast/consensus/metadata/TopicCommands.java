@@ -128,7 +128,7 @@ final class TopicCommands {
                 .setVersion(context.index())
                 .build();
         if (command.getRecordsClaims()) {
-            topic = SubjectClaims.recorded(
+            topic = SubjectClaims.recorded(image,
                     topic, existing.getConfig().getSubjectsList(), command.getRestoredClaimsList(), context.nowMs());
         }
         context.reply().setTopic(topic);

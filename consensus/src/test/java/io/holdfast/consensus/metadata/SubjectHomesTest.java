@@ -1,7 +1,9 @@
 package io.holdfast.consensus.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.DeleteTopicCommand;
@@ -114,6 +116,34 @@ class SubjectHomesTest {
         assertThat(before.homes().overlapping(SubjectFilter.parse(">")))
                 .map(SubjectHomesTest::text)
                 .containsExactly("first");
+    }
+
+    @Test
+    void shouldRememberEachFormerFilterUntilAnotherCoversIt() throws IOException {
+        apply(MetadataCommand.newBuilder()
+                .setRegisterNode(RegisterNodeCommand.newBuilder()
+                        .setNode(NodeRow.newBuilder().setNodeId(1).setFeatureLevel(FeatureLevel.FOURTH))));
+        apply(MetadataCommand.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevelCommand.newBuilder().setLevel(FeatureLevel.FOURTH)));
+        create("shop");
+        for (int round = 0; round < SubjectClaims.ENDED_MAX / 100; round++) {
+            String prefix = "orders." + round + ".";
+            relist(IntStream.range(0, 100).mapToObj(i -> prefix + i).toArray(String[]::new));
+        }
+
+        assertThat(image.homes().former().of(Subject.parse("orders.0.0"))).hasSize(1);
+        assertThatThrownBy(() -> relist("refunds")).isInstanceOf(Refusal.class).hasMessageContaining("can remember 2000");
+
+        relist("orders.>");
+        relist("refunds");
+        assertThat(image.homes().former().of(Subject.parse("orders.0.0"))).hasSize(1);
+        assertThat(image.topic("shop").getEndedClaimsCount()).isEqualTo(200);
+    }
+
+    private void relist(String... filters) throws IOException {
+        SubjectClaims.checkRemembered(image, image.topic("shop"), List.of(filters));
+        apply(MetadataCommand.newBuilder()
+                .setUpdateTopic(UpdateTopicCommand.newBuilder().setName("shop").setConfig(listing(filters)).setRecordsClaims(true)));
     }
 
     @Test

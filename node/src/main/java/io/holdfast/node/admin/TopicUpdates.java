@@ -133,6 +133,7 @@ final class TopicUpdates {
         TopicSubjects.checkAccess(
                 access, context, "UpdateTopic", topic.getConfig().getSubjectsList(), subjects);
         SubjectClaims.check(image, topic.getName(), subjects);
+        SubjectClaims.checkRemembered(image, topic, subjects);
         return topic;
     }
 
