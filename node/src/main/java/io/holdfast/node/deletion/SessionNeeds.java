@@ -5,6 +5,9 @@ import io.holdfast.internal.v1.TopicRow;
 
 /** Finds the records that {@link Holder#SESSION} needs. Only a protocol can read the positions of its sessions. Any thread. */
 public interface SessionNeeds {
+    /** The answer for a partition that no session can read. */
+    long NONE = RecordHolders.NONE;
+
     /**
      * An offset before which no session needs a record. It does not block, so it can take several calls to reach {@code dueOffset}.
      *

@@ -76,23 +76,19 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
         if (!(SubjectHomes.storesSubjects(topic) || topic.getEndedClaimsCount() > 0)
                 || !image.supports(FeatureLevel.THIRD)
                 || image.topic(SystemTopics.SESSIONS) == null) {
-            return dueOffset;
+            return NONE;
         }
-        // A stream names no end of its removed records, and the search would never stop.
-        long due = topic.getConfig().hasStream()
-                ? Math.min(dueOffset, replica.stream().describe().getFirstOffset())
-                : dueOffset;
         GroupId partition = replica.group().group();
-        OverdueRecords overdue = due <= Math.max(replica.log().startOffset(), yieldedOffset)
+        OverdueRecords overdue = dueOffset <= Math.max(replica.log().startOffset(), yieldedOffset)
                 ? partitions.get(partition)
                 : partitions.computeIfAbsent(
                         partition,
                         first -> new OverdueRecords(replica, node.config().sessionBacklogBytesMax()));
         if (overdue == null) {
-            return due;
+            return dueOffset;
         }
-        overdue.dueOffset = due;
-        return Math.min(due, overdue.firstAwaited);
+        overdue.dueOffset = dueOffset;
+        return Math.min(dueOffset, overdue.firstAwaited);
     }
 
     private void round() {
