@@ -3,6 +3,8 @@ package io.holdfast.chaos.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CompletableFuture;
+import java.io.UncheckedIOException;
 import com.google.common.collect.Lists;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.RunningCluster;
@@ -164,8 +166,25 @@ class SessionStoreIT {
             assertThat(client.retained().list("full.>", "", 0).messages())
                     .map(retained -> retained.message().text())
                     .containsExactly("accepted");
+
+            for (int round = 0; round < 20; round++) {
+                try (Device subscriber = connect(2, Device.named("late", 0))) {
+                    CompletableFuture<Integer> refused = CompletableFuture.supplyAsync(() -> retain(device, "full/a=refused"));
+                    subscriber.subscribe("full/a", 0);
+                    assertThat(subscriber.take(1)).containsExactly("full/a=accepted");
+                    assertThat(refused.join()).isEqualTo(QUOTA_EXCEEDED);
+                }
+            }
         }
         assertThat(home.values()).containsExactly("next");
+    }
+
+    private static int retain(Device device, String message) {
+        try {
+            return device.tryToPublish(message, true, MqttProperties.NO_PROPERTIES);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test

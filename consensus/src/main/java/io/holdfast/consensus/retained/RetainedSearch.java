@@ -102,6 +102,7 @@ public final class RetainedSearch {
                 .setExpireMs(row.getExpireMs())
                 .setCopied(row.getCopied())
                 .setValueBytes(value.size())
+                .setWriter(row.getWriter())
                 .build();
         pageBytes += found.getSerializedSize();
         int count = page.getMessagesCount();

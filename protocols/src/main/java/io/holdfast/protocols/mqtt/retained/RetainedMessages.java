@@ -40,8 +40,13 @@ public final class RetainedMessages {
     /**
      * @param record with the headers of its subjects
      * @param retainedMs when the message was retained, in milliseconds since 1970
+     * @param writer tells it from other messages of the subject
      */
-    public record Retained(Subject subject, LogRecord record, long retainedMs) {}
+    public record Retained(Subject subject, LogRecord record, long retainedMs, RetainWriter writer) {
+        public Retained with(LogRecord same) {
+            return new Retained(subject, same, retainedMs, writer);
+        }
+    }
 
     /** @param next where the next page continues; null after the last page. A page before the last can be empty */
     public record Page(List<Retained> messages, @Nullable Subject next) {}
@@ -87,14 +92,18 @@ public final class RetainedMessages {
                                 .map(found -> new Retained(
                                         Subject.parse(found.getSubject()),
                                         RecordConversion.ofStored(found.getRecord()),
-                                        found.getRetainMs()))
+                                        found.getRetainMs(), found.getWriter()))
                                 .toList(),
                         page.getNext().isEmpty() ? null : Subject.parse(page.getNext())));
     }
 
-    /** Completes after the live copies of these messages have arrived. A subscriber must not get them earlier. Never fails. */
-    public CompletableFuture<Void> delivered(Page page) {
-        return undelivered.await(page.messages());
+    /**
+     * Completes after the live copies of these messages have arrived. A subscriber must not get them earlier. The result lacks the messages
+     * that their topics have refused. Never fails.
+     */
+    public CompletableFuture<Page> delivered(Page page) {
+        return undelivered.await(page.messages()).thenApply(withdrawn -> new Page(
+                page.messages().stream().filter(one -> !withdrawn.contains(one.writer())).toList(), page.next()));
     }
 
     /**
@@ -124,6 +133,7 @@ public final class RetainedMessages {
         if (!node.state().image().supports(FeatureLevel.THIRD)) {
             return CompletableFuture.completedFuture(null);
         }
+        undelivered.withdraw(writer(turn).build());
         return change(RetainChange.newBuilder()
                         .setSubject(subject.toString())
                         .setWithdraws(writer(turn))

@@ -1,5 +1,9 @@
 package io.holdfast.protocols.mqtt.retained;
 
+import io.holdfast.internal.v1.RetainWriter;
+import java.util.Collections;
+import java.util.Set;
+import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.AwaitDeliveryRequest;
 import io.holdfast.internal.v1.AwaitDeliveryResponse;
@@ -27,11 +31,20 @@ final class UndeliveredMessages {
     /** An older message counts as delivered. It includes the difference between clocks. */
     private static final long RECENT_MS = 10_000;
 
+    private static final int WITHDRAWN_MAX = 10_000;
+
     private final NodeContext node;
     private final LiveBus bus;
 
     /** Those of this node, by subject. */
     private final Map<String, CompletableFuture<Void>> local = new ConcurrentHashMap<>();
+
+    /** A reader may have got one of these from the table before it was withdrawn. */
+    private final Set<RetainWriter> withdrawn = Collections.newSetFromMap(CacheBuilder.newBuilder()
+            .expireAfterWrite(Duration.ofMillis(RECENT_MS))
+            .maximumSize(WITHDRAWN_MAX)
+            .<RetainWriter, Boolean>build()
+            .asMap());
 
     UndeliveredMessages(NodeContext node, LiveBus bus) {
         this.node = node;
@@ -45,24 +58,29 @@ final class UndeliveredMessages {
         all.thenRun(() -> local.remove(name, all));
     }
 
-    /** Completes when all nodes that answer in time have delivered these messages. Never fails. */
-    CompletableFuture<Void> await(List<RetainedMessages.Retained> messages) {
+    void withdraw(RetainWriter writer) {
+        withdrawn.add(writer);
+    }
+
+    /** Completes when all nodes that answer in time have delivered these messages, with those that were withdrawn instead. Never fails. */
+    CompletableFuture<Set<RetainWriter>> await(List<RetainedMessages.Retained> messages) {
         long sinceMs = WallClock.millis() - RECENT_MS;
-        AwaitDeliveryRequest request = AwaitDeliveryRequest.newBuilder()
-                .addAllSubjects(messages.stream()
-                        .filter(one -> one.retainedMs() > sinceMs)
-                        .map(one -> one.subject().toString())
-                        .toList())
-                .build();
+        AwaitDeliveryRequest.Builder recent = AwaitDeliveryRequest.newBuilder();
+        messages.stream()
+                .filter(one -> one.retainedMs() > sinceMs)
+                .forEach(one -> recent.addSubjects(one.subject().toString()).addWriters(one.writer()));
+        AwaitDeliveryRequest request = recent.build();
         if (request.getSubjectsCount() == 0 || !node.state().image().supports(FeatureLevel.THIRD)) {
-            return DONE;
+            return CompletableFuture.completedFuture(Set.of());
         }
+        Set<RetainWriter> found = ConcurrentHashMap.newKeySet();
         return CompletableFuture.allOf(node.state().image().nodes().keySet().stream()
                         .filter(id -> !node.state().isDown(id))
-                        .map(id -> DONE.thenCompose(ok -> GrpcFutures.outsideRequest(() -> ask(id, request))))
+                        .map(id -> DONE.thenCompose(ok -> GrpcFutures.outsideRequest(() -> ask(id, request)))
+                                .thenAccept(answer -> found.addAll(answer.getWithdrawnList())))
                         .toArray(CompletableFuture[]::new))
-                .exceptionally(unreachable -> null)
-                .completeOnTimeout(null, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+                .completeOnTimeout(null, PATIENCE.toNanos(), TimeUnit.NANOSECONDS)
+                .handle((ok, unreachable) -> Set.copyOf(found));
     }
 
     private CompletableFuture<AwaitDeliveryResponse> ask(int id, AwaitDeliveryRequest request) {
@@ -79,6 +97,7 @@ final class UndeliveredMessages {
                         .map(subject -> local.getOrDefault(subject, DONE))
                         .toArray(CompletableFuture[]::new))
                 .thenCompose(ok -> bus.delivered())
-                .thenApply(ok -> AwaitDeliveryResponse.getDefaultInstance());
+                .thenApply(ok -> AwaitDeliveryResponse.newBuilder()
+ .addAllWithdrawn(request.getWritersList().stream().filter(withdrawn::contains).toList()).build());
     }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
+import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 import io.holdfast.node.log.follow.ConcurrencyLimit;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
@@ -14,6 +16,9 @@ final class RetainedReads {
     /** A page counts for no session while it is being read. */
     private static final int READS_MAX = 16;
 
+    /** While a topic refuses one message after the other, each read can find one of them. The last read leaves it out. */
+    private static final int ATTEMPTS = 3;
+
     private final RetainedMessages retained;
     private final ConcurrencyLimit turns;
 
@@ -23,11 +28,21 @@ final class RetainedReads {
     }
 
     RetainedScans.Source of(SessionReadAhead session) {
-        return (filters, after, messagesMax) -> session.read(
+        return (filters, after, messagesMax) -> delivered(() -> session.read(
                         () -> turns.run(() -> retained.read(filters, after, messagesMax)),
                         RetainedReads::contents,
-                        RetainedReads::shortened)
-                .thenCompose(page -> retained.delivered(page.content()).thenApply(ok -> page));
+                        RetainedReads::shortened), session.thread(), ATTEMPTS);
+    }
+
+    /** Reads again after a withdrawal, which has put the earlier message of the subject back. */
+    private CompletableFuture<SessionReadAhead.Page<Page>> delivered(
+            Supplier<CompletableFuture<SessionReadAhead.Page<Page>>> read, Executor thread, int attempts) {
+        return read.get().thenCompose(page -> retained.delivered(page.content()).thenCompose(valid -> {
+            if (attempts == 1 || valid.messages().size() == page.content().messages().size()) {
+                return CompletableFuture.completedFuture(new SessionReadAhead.Page<>(valid, page.memory()));
+            }
+            return CompletableFuture.runAsync(page.memory()::close, thread).thenComposeAsync(ok -> delivered(read, thread, attempts - 1), thread);
+        }));
     }
 
     static List<LiveMessage> contents(Page page) {
@@ -39,10 +54,7 @@ final class RetainedReads {
     static Page shortened(Page page, List<LiveMessage> contents) {
         List<Retained> first = new ArrayList<>(contents.size());
         for (LiveMessage content : contents) {
-            first.add(new Retained(
-                    content.subject(),
-                    content.record(),
-                    page.messages().get(first.size()).retainedMs()));
+            first.add(page.messages().get(first.size()).with(content.record()));
         }
         return new Page(
                 first,

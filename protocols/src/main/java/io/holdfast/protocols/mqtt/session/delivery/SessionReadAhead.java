@@ -34,6 +34,10 @@ final class SessionReadAhead {
         this.thread = thread;
     }
 
+    Executor thread() {
+        return thread;
+    }
+
     LogPage.Limit limit() {
         return node.limit();
     }

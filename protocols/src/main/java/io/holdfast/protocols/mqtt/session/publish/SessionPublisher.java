@@ -145,8 +145,7 @@ public final class SessionPublisher {
         CompletableFuture<Void> retained = publishing.retain(subject, stored, turn);
         CompletableFuture<Void> delivered =
                 queue.add(subject, publication.qos(), bytes, CompletableFuture.allOf(ready, retained), step);
-        publishing.delivering(subject, delivered);
-        return delivered.exceptionallyCompose(failure -> {
+        CompletableFuture<Void> settled = delivered.exceptionallyCompose(failure -> {
             Refusal refusal = Errors.refusal(failure);
             CompletableFuture<Void> withdrawn = FinalRefusals.isFinal(refusal)
                     ? retained.thenCompose(ok -> publishing.withdraw(subject, turn))
@@ -155,6 +154,8 @@ public final class SessionPublisher {
                 throw refusal;
             });
         });
+        publishing.delivering(subject, settled);
+        return settled;
     }
 
     private Turn nextTurn() {

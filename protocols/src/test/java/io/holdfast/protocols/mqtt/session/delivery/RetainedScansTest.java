@@ -2,6 +2,7 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.DeliveryProgress;
@@ -45,7 +46,7 @@ class RetainedScansTest {
                 .stream()
                         .limit(2)
                         .map(subject -> new RetainedMessages.Retained(
-                                subject, retained(subject.toString()).record(), 0))
+                                subject, retained(subject.toString()).record(), 0, RetainWriter.getDefaultInstance()))
                         .toList();
         return CompletableFuture.completedFuture(new RetainedMessages.Page(
                 page, page.size() < 2 ? null : page.get(1).subject()));
