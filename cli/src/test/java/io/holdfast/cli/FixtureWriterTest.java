@@ -263,6 +263,7 @@ class FixtureWriterTest {
                     return;
                 }
                 StoredSessions sessions = new StoredSessions(client, node.host());
+                new StoredDeniedSubscription(level, client, node.host()).write();
                 sessions.writeFirst();
                 new StoredSubscriptionPages(level, client, node.host()).write();
                 new StoredFormerHomes(level, client, node.host()).write();

@@ -293,6 +293,7 @@ class FixturesTest {
             new StoredSessions(client, host).assertSessionsContinue();
             new StoredSubscriptionPages(level, client, host).assertKept();
             new StoredFormerHomes(level, client, host).assertKept();
+            new StoredDeniedSubscription(level, client, host).assertContinues();
         }
     }
 
@@ -321,6 +322,7 @@ class FixturesTest {
             new StoredSessions(client, host).assertSessionsContinue();
             new StoredSubscriptionPages(level, client, host).assertKept();
             new StoredFormerHomes(level, client, host).assertKept();
+            new StoredDeniedSubscription(level, client, host).assertContinues();
         }
     }
 

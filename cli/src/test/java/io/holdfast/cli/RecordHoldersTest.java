@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Binding;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -133,7 +133,8 @@ class RecordHoldersTest {
         client.exchanges().declare(QueueDeclaration.of("wide"));
         client.topics().update("wide", config -> config.partitions(2));
 
-        assertThatThrownBy(() -> client.exchanges().deleteQueue("", "wide", false, true)).hasMessageContaining("without if-empty");
+        assertThatThrownBy(() -> client.exchanges().deleteQueue("", "wide", false, true))
+                .hasMessageContaining("without if-empty");
         assertThat(client.exchanges().deleteQueue("", "wide", true, false)).isZero();
     }
 
@@ -141,7 +142,9 @@ class RecordHoldersTest {
     @Test
     void shouldKeepTheRecordsOfEachSeekThatSucceeds() throws InterruptedException {
         client.topics()
-                .create("sought", TopicConfig.builder().settled(SettledRetention.INTEREST).build());
+                .create(
+                        "sought",
+                        TopicConfig.builder().settled(SettledRetention.INTEREST).build());
         client.consumerGroups().create("seeker", ConsumerGroupConfig.builder().build());
         for (int record = 0; record < 6; record++) {
             send("sought", "a");

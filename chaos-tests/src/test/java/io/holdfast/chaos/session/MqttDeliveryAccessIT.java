@@ -154,6 +154,41 @@ class MqttDeliveryAccessIT {
     }
 
     @Test
+    void shouldContinueASubscriptionWhenItsPermissionReturns() throws IOException {
+        createUser("regained", "regained.>");
+        try (Device first = connect("regained")) {
+            first.subscribe("regained/a", 1);
+            first.subscribe("regained/b", 1);
+            client.security().revoke(List.of(consuming("regained", "regained.>")));
+            assertThat(first.ended()).isEqualTo(NOT_AUTHORIZED);
+        }
+        try (Device second = connect("regained")) {
+            awaitSubscriptions("regained", 0);
+            publisher.publish(1, "regained/a=forbidden");
+
+            client.security().grant(List.of(consuming("regained", "regained.a")));
+
+            awaitSubscriptions("regained", 1);
+            publisher.publish(1, "regained/a=while connected");
+            assertThat(second.take(1)).containsExactly("regained/a=while connected");
+            second.leave();
+        }
+        client.security().grant(List.of(consuming("regained", "regained.b")));
+
+        try (Device third = connect("regained")) {
+            publisher.publish(1, "regained/b=after a resume");
+            assertThat(third.take(1)).containsExactly("regained/b=after a resume");
+        }
+    }
+
+    private static void awaitSubscriptions(String clientId, int count) {
+        RunningCluster.await(
+                count + " subscriptions",
+                RunningCluster.PATIENCE,
+                () -> client.sessions().describe(clientId).subscriptions().size() == count);
+    }
+
+    @Test
     void shouldNotRepeatARecordOfATopicWhosePermissionIsGone() throws IOException {
         client.topics().create("closed", TopicConfig.builder().partitions(1).build());
         createUser("closed", "closed", "closed.open");

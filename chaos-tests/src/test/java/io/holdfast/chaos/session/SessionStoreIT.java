@@ -3,8 +3,6 @@ package io.holdfast.chaos.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.CompletableFuture;
-import java.io.UncheckedIOException;
 import com.google.common.collect.Lists;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.RunningCluster;
@@ -20,8 +18,10 @@ import io.holdfast.v1.Sequence;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders.ConnectBuilder;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -169,7 +169,8 @@ class SessionStoreIT {
 
             for (int round = 0; round < 20; round++) {
                 try (Device subscriber = connect(2, Device.named("late", 0))) {
-                    CompletableFuture<Integer> refused = CompletableFuture.supplyAsync(() -> retain(device, "full/a=refused"));
+                    CompletableFuture<Integer> refused =
+                            CompletableFuture.supplyAsync(() -> retain(device, "full/a=refused"));
                     subscriber.subscribe("full/a", 0);
                     assertThat(subscriber.take(1)).containsExactly("full/a=accepted");
                     assertThat(refused.join()).isEqualTo(QUOTA_EXCEEDED);

@@ -1,17 +1,17 @@
 package io.holdfast.consensus.metadata;
 
-import io.holdfast.subject.FilterMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.Objects;
 import com.google.common.collect.Lists;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.EndedClaim;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.subject.FilterMap;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Decides whether a topic can list subjects beside the other topics. The metadata group decides, so one of two racing claims fails. */
 public final class SubjectClaims {
@@ -54,20 +54,28 @@ public final class SubjectClaims {
 
     /** @throws Refusal QUOTA_EXCEEDED if the topic could not remember these filters when they end. A mirror does not ask */
     public static void checkRemembered(MetadataImage image, TopicRow topic, List<String> filters) {
-        if (image.supports(FeatureLevel.FOURTH) && !topic.getConfig().getSubjectsList().containsAll(filters)
+        if (image.supports(FeatureLevel.FOURTH)
+                && !topic.getConfig().getSubjectsList().containsAll(filters)
                 && topic.getEndedClaimsCount() + topic.getConfig().getSubjectsCount() + filters.size() > ENDED_MAX) {
-            TopicRow changed = topic.toBuilder().setConfig(topic.getConfig().toBuilder().clearSubjects().addAllSubjects(filters)).build();
-            if (recorded(image, changed, topic.getConfig().getSubjectsList(), List.of(), 0).getEndedClaimsCount() + filters.size() > ENDED_MAX) {
+            TopicRow changed = topic.toBuilder()
+                    .setConfig(topic.getConfig().toBuilder().clearSubjects().addAllSubjects(filters))
+                    .build();
+            if (recorded(image, changed, topic.getConfig().getSubjectsList(), List.of(), 0)
+                                    .getEndedClaimsCount()
+                            + filters.size()
+                    > ENDED_MAX) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
                         "list a filter with a wildcard that covers the former subjects of '" + topic.getName()
-                                + "', or use another topic: absent subscribers need them, and a topic can remember " + ENDED_MAX);
+                                + "', or use another topic: absent subscribers need them, and a topic can remember "
+                                + ENDED_MAX);
             }
         }
     }
 
     /** Notes in a changed topic which claims have begun or ended. */
-    static TopicRow recorded(MetadataImage image, TopicRow topic, List<String> listedBefore, List<EndedClaim> restored, long nowMs) {
+    static TopicRow recorded(
+            MetadataImage image, TopicRow topic, List<String> listedBefore, List<EndedClaim> restored, long nowMs) {
         List<String> listed = topic.getConfig().getSubjectsList();
         List<EndedClaim> ended = new ArrayList<>(restored);
         ended.addAll(topic.getEndedClaimsList());
@@ -80,7 +88,10 @@ public final class SubjectClaims {
         return topic.toBuilder()
                 .setClaimedMs(listedBefore.containsAll(listed) ? topic.getClaimedMs() : nowMs)
                 .clearEndedClaims()
-                .addAllEndedClaims(image.supports(FeatureLevel.FOURTH) ? needed(ended, listed) : ended.subList(Math.max(0, ended.size() - RECENT_ENDED), ended.size()))
+                .addAllEndedClaims(
+                        image.supports(FeatureLevel.FOURTH)
+                                ? needed(ended, listed)
+                                : ended.subList(Math.max(0, ended.size() - RECENT_ENDED), ended.size()))
                 .build();
     }
 
@@ -93,7 +104,8 @@ public final class SubjectClaims {
             SubjectFilter filter = SubjectFilter.parse(claim.getFilter());
             if (needed.size() < RECENT_ENDED || !isCovered(filter, claim.getEndedMs(), latestEnds)) {
                 needed.add(claim);
-                latestEnds.put(filter, Math.max(claim.getEndedMs(), Objects.requireNonNullElse(latestEnds.get(filter), 0L)));
+                latestEnds.put(
+                        filter, Math.max(claim.getEndedMs(), Objects.requireNonNullElse(latestEnds.get(filter), 0L)));
             }
         }
         return Lists.reverse(needed);
@@ -101,7 +113,9 @@ public final class SubjectClaims {
 
     private static boolean isCovered(SubjectFilter filter, long endedMs, FilterMap<Long> latestEnds) {
         AtomicBoolean isCovered = new AtomicBoolean();
-        latestEnds.forEachOverlap(filter, (other, otherEndMs) -> isCovered.compareAndSet(false, otherEndMs >= endedMs && other.covers(filter)));
+        latestEnds.forEachOverlap(
+                filter,
+                (other, otherEndMs) -> isCovered.compareAndSet(false, otherEndMs >= endedMs && other.covers(filter)));
         return isCovered.get();
     }
 

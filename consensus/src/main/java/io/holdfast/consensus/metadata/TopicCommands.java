@@ -128,8 +128,12 @@ final class TopicCommands {
                 .setVersion(context.index())
                 .build();
         if (command.getRecordsClaims()) {
-            topic = SubjectClaims.recorded(image,
-                    topic, existing.getConfig().getSubjectsList(), command.getRestoredClaimsList(), context.nowMs());
+            topic = SubjectClaims.recorded(
+                    image,
+                    topic,
+                    existing.getConfig().getSubjectsList(),
+                    command.getRestoredClaimsList(),
+                    context.nowMs());
         }
         context.reply().setTopic(topic);
         return image.with(context.index(), topics.with(topic));

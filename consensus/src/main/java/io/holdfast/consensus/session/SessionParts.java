@@ -69,14 +69,17 @@ public final class SessionParts {
         }
         return SubscriptionPage.newBuilder()
                 .setNumber(number)
-                .setCount(subscriptions.getSubscriptionsCount())
+                .setCount(count(subscriptions))
                 .setSubscriptions(bytes.toByteString())
                 .build();
     }
 
     static int subscriptionCount(SessionRow row) {
-        return parse(StoredSubscriptions.parser(), row.getSubscriptions(), row).getSubscriptionsCount()
-                + countInPages(row);
+        return count(parse(StoredSubscriptions.parser(), row.getSubscriptions(), row)) + countInPages(row);
+    }
+
+    private static int count(StoredSubscriptions page) {
+        return page.getSubscriptionsCount() + page.getDeniedCount();
     }
 
     static int countInPages(SessionRow row) {

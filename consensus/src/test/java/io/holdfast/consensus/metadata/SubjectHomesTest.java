@@ -132,7 +132,9 @@ class SubjectHomesTest {
         }
 
         assertThat(image.homes().former().of(Subject.parse("orders.0.0"))).hasSize(1);
-        assertThatThrownBy(() -> relist("refunds")).isInstanceOf(Refusal.class).hasMessageContaining("can remember 2000");
+        assertThatThrownBy(() -> relist("refunds"))
+                .isInstanceOf(Refusal.class)
+                .hasMessageContaining("can remember 2000");
 
         relist("orders.>");
         relist("refunds");
@@ -143,7 +145,10 @@ class SubjectHomesTest {
     private void relist(String... filters) throws IOException {
         SubjectClaims.checkRemembered(image, image.topic("shop"), List.of(filters));
         apply(MetadataCommand.newBuilder()
-                .setUpdateTopic(UpdateTopicCommand.newBuilder().setName("shop").setConfig(listing(filters)).setRecordsClaims(true)));
+                .setUpdateTopic(UpdateTopicCommand.newBuilder()
+                        .setName("shop")
+                        .setConfig(listing(filters))
+                        .setRecordsClaims(true)));
     }
 
     @Test

@@ -37,18 +37,29 @@ public final class GroupLag {
      */
     public CompletableFuture<MeasureLagResponse> measure(
             RequestContext context, TopicPartition partition, Start position, boolean fresh) {
-        return ask(context, partition, MeasureLagRequest.newBuilder().setPosition(position).setFresh(fresh && !context.acceptsAnyReplica()));
+        return ask(
+                context,
+                partition,
+                MeasureLagRequest.newBuilder().setPosition(position).setFresh(fresh && !context.acceptsAnyReplica()));
     }
 
     /** The start of the log after its {@link PendingTrims}. */
     CompletableFuture<Long> startAfterTrims(RequestContext context, TopicPartition partition) {
-        return ask(context, partition, MeasureLagRequest.newBuilder().setPosition(Start.newBuilder().setOffset(0)).setAfterTrims(true))
+        return ask(
+                        context,
+                        partition,
+                        MeasureLagRequest.newBuilder()
+                                .setPosition(Start.newBuilder().setOffset(0))
+                                .setAfterTrims(true))
                 .thenApply(MeasureLagResponse::getLogStartOffset);
     }
 
-    private CompletableFuture<MeasureLagResponse> ask(RequestContext context, TopicPartition partition, MeasureLagRequest.Builder question) {
+    private CompletableFuture<MeasureLagResponse> ask(
+            RequestContext context, TopicPartition partition, MeasureLagRequest.Builder question) {
         GroupId group = state.group(partition);
-        MeasureLagRequest request = question.setTopicId(group.topicId()).setPartition(group.partition()).build();
+        MeasureLagRequest request = question.setTopicId(group.topicId())
+                .setPartition(group.partition())
+                .build();
         return forwarder.read(
                 context,
                 group,

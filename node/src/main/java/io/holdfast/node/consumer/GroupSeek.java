@@ -44,7 +44,8 @@ final class GroupSeek {
 
     private record Step(SoughtOffset sought, SeekTarget target) {
         Step notBefore(long offset) {
-            return new Step(sought.toBuilder().setTo(Math.max(offset, sought.getTo())).build(), target);
+            return new Step(
+                    sought.toBuilder().setTo(Math.max(offset, sought.getTo())).build(), target);
         }
     }
 
@@ -52,7 +53,8 @@ final class GroupSeek {
     private CompletableFuture<List<Step>> seek(RequestContext context, String group, List<Step> plan) {
         return leaders.seek(context, group, command(plan))
                 .thenCompose(ok -> GrpcFutures.all(plan.stream()
-                        .map(step -> lag.startAfterTrims(context, step.sought.getPartition()).thenApply(step::notBefore))
+                        .map(step -> lag.startAfterTrims(context, step.sought.getPartition())
+                                .thenApply(step::notBefore))
                         .toList()))
                 .thenCompose(possible -> possible.equals(plan)
                         ? CompletableFuture.completedFuture(plan)
@@ -69,7 +71,8 @@ final class GroupSeek {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                     "the group continues at offset " + step.sought.getTo() + " of " + partition.getTopic() + "/"
-                            + partition.getPartition() + ": offset " + wanted.getOffset() + " was deleted during this request");
+                            + partition.getPartition() + ": offset " + wanted.getOffset()
+                            + " was deleted during this request");
         }
     }
 
@@ -93,8 +96,7 @@ final class GroupSeek {
                             SoughtOffset.newBuilder().setPartition(partition).setTo(facts.getOffset());
                     GroupOffsets.Committed before =
                             committed.get(new GroupOffsets.Place(partition.getTopicId(), partition.getPartition()));
-                    return new Step(
-                            (before == null ? one : one.setFrom(before.offset())).build(), target);
+                    return new Step((before == null ? one : one.setFrom(before.offset())).build(), target);
                 }));
             }
         }

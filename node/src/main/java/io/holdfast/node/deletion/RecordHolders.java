@@ -148,7 +148,8 @@ public final class RecordHolders {
                 SessionNeeds needs = sessions.get();
                 yield needs == null
                         ? UNKNOWN
-                        : needs.firstNeeded(topic, replica, yielded(holder, topic, due), searchEnd(topic, replica, due));
+                        : needs.firstNeeded(
+                                topic, replica, yielded(holder, topic, due), searchEnd(topic, replica, due));
             }
             case BACKUP -> state.image().holds().keepRecords() ? 0 : NONE;
         };
@@ -157,7 +158,9 @@ public final class RecordHolders {
     /** A stream names no end of its removed records, so the search of the sessions would never stop. */
     private static long searchEnd(TopicRow topic, PartitionReplica replica, Map<Cause, Long> due) {
         long end = Collections.max(due.values());
-        return topic.getConfig().hasStream() ? Math.min(end, replica.stream().describe().getFirstOffset()) : end;
+        return topic.getConfig().hasStream()
+                ? Math.min(end, replica.stream().describe().getFirstOffset())
+                : end;
     }
 
     /** {@link #NONE} only if the partition has no queue group. */

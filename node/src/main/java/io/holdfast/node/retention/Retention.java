@@ -1,6 +1,5 @@
 package io.holdfast.node.retention;
 
-import io.holdfast.node.consumer.PendingTrims;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
@@ -13,6 +12,7 @@ import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
+import io.holdfast.node.consumer.PendingTrims;
 import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
@@ -157,13 +157,12 @@ public final class Retention implements AutoCloseable {
                     positions.thenComposeAsync(groups -> trim(candidate, unread(candidate.replica, groups)), executor));
         }
         registered.complete(null);
-        positions
-                .whenComplete((ok, failure) -> {
-                    asking.set(false);
-                    if (failure != null) {
-                        LOG.info("retention waits for the positions of the consumer groups: {}", failure.getMessage());
-                    }
-                });
+        positions.whenComplete((ok, failure) -> {
+            asking.set(false);
+            if (failure != null) {
+                LOG.info("retention waits for the positions of the consumer groups: {}", failure.getMessage());
+            }
+        });
     }
 
     /** The first offset that a consumer group still needs. */

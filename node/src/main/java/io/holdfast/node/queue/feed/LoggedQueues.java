@@ -167,8 +167,9 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         MetadataImage image = state.image();
         boolean hasOnePartition = image.partition(queue.getLogged().getTopicId(), 1) == null;
         if (isEmpty && !hasOnePartition && queue.getLogged().getOwnsTopic()) {
-            return CompletableFuture.failedFuture(Refusal.invalid("stop the publishers, and delete the queue without if-empty: its topic has"
-                    + " several partitions, so a message could arrive between the check and the deletion"));
+            return CompletableFuture.failedFuture(
+                    Refusal.invalid("stop the publishers, and delete the queue without if-empty: its topic has"
+                            + " several partitions, so a message could arrive between the check and the deletion"));
         }
         if (!image.supports(FeatureLevel.THIRD)) {
             return holdIfEmpty(queue);

@@ -92,7 +92,8 @@ public final class RetainedMessages {
                                 .map(found -> new Retained(
                                         Subject.parse(found.getSubject()),
                                         RecordConversion.ofStored(found.getRecord()),
-                                        found.getRetainMs(), found.getWriter()))
+                                        found.getRetainMs(),
+                                        found.getWriter()))
                                 .toList(),
                         page.getNext().isEmpty() ? null : Subject.parse(page.getNext())));
     }
@@ -102,8 +103,13 @@ public final class RetainedMessages {
      * that their topics have refused. Never fails.
      */
     public CompletableFuture<Page> delivered(Page page) {
-        return undelivered.await(page.messages()).thenApply(withdrawn -> new Page(
-                page.messages().stream().filter(one -> !withdrawn.contains(one.writer())).toList(), page.next()));
+        return undelivered
+                .await(page.messages())
+                .thenApply(withdrawn -> new Page(
+                        page.messages().stream()
+                                .filter(one -> !withdrawn.contains(one.writer()))
+                                .toList(),
+                        page.next()));
     }
 
     /**

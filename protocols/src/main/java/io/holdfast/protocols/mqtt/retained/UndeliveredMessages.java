@@ -1,12 +1,10 @@
 package io.holdfast.protocols.mqtt.retained;
 
-import io.holdfast.internal.v1.RetainWriter;
-import java.util.Collections;
-import java.util.Set;
 import com.google.common.cache.CacheBuilder;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.AwaitDeliveryRequest;
 import io.holdfast.internal.v1.AwaitDeliveryResponse;
+import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.internal.v1.RetainedNodeServiceGrpc;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.NodeContext;
@@ -14,8 +12,10 @@ import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.record.WallClock;
 import io.holdfast.subject.Subject;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -98,6 +98,9 @@ final class UndeliveredMessages {
                         .toArray(CompletableFuture[]::new))
                 .thenCompose(ok -> bus.delivered())
                 .thenApply(ok -> AwaitDeliveryResponse.newBuilder()
- .addAllWithdrawn(request.getWritersList().stream().filter(withdrawn::contains).toList()).build());
+                        .addAllWithdrawn(request.getWritersList().stream()
+                                .filter(withdrawn::contains)
+                                .toList())
+                        .build());
     }
 }

@@ -31,6 +31,9 @@ final class ActiveSubscription {
     /** The number of its last scan of retained messages; 0 if it has had none. */
     volatile long scan;
 
+    /** Whether it only waits for its permission. See {@link SubscriptionTable#deny}. */
+    boolean isDenied;
+
     long sinceMs;
     volatile ClientSubscription options;
     volatile @Nullable LoweredQos lowered;

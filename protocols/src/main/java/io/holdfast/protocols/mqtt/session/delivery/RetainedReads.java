@@ -1,7 +1,5 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
 import io.holdfast.node.log.follow.ConcurrencyLimit;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
@@ -9,7 +7,9 @@ import io.holdfast.protocols.mqtt.retained.RetainedMessages.Page;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages.Retained;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Reads retained messages for the MQTT sessions of a node, within their memory. */
 final class RetainedReads {
@@ -28,21 +28,28 @@ final class RetainedReads {
     }
 
     RetainedScans.Source of(SessionReadAhead session) {
-        return (filters, after, messagesMax) -> delivered(() -> session.read(
+        return (filters, after, messagesMax) -> delivered(
+                () -> session.read(
                         () -> turns.run(() -> retained.read(filters, after, messagesMax)),
                         RetainedReads::contents,
-                        RetainedReads::shortened), session.thread(), ATTEMPTS);
+                        RetainedReads::shortened),
+                session.thread(),
+                ATTEMPTS);
     }
 
     /** Reads again after a withdrawal, which has put the earlier message of the subject back. */
     private CompletableFuture<SessionReadAhead.Page<Page>> delivered(
             Supplier<CompletableFuture<SessionReadAhead.Page<Page>>> read, Executor thread, int attempts) {
-        return read.get().thenCompose(page -> retained.delivered(page.content()).thenCompose(valid -> {
-            if (attempts == 1 || valid.messages().size() == page.content().messages().size()) {
-                return CompletableFuture.completedFuture(new SessionReadAhead.Page<>(valid, page.memory()));
-            }
-            return CompletableFuture.runAsync(page.memory()::close, thread).thenComposeAsync(ok -> delivered(read, thread, attempts - 1), thread);
-        }));
+        return read.get()
+                .thenCompose(page -> retained.delivered(page.content()).thenCompose(valid -> {
+                    if (attempts == 1
+                            || valid.messages().size()
+                                    == page.content().messages().size()) {
+                        return CompletableFuture.completedFuture(new SessionReadAhead.Page<>(valid, page.memory()));
+                    }
+                    return CompletableFuture.runAsync(page.memory()::close, thread)
+                            .thenComposeAsync(ok -> delivered(read, thread, attempts - 1), thread);
+                }));
     }
 
     static List<LiveMessage> contents(Page page) {

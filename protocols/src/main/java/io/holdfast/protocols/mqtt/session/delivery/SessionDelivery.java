@@ -70,7 +70,8 @@ public final class SessionDelivery implements OpenCall {
 
     private boolean isClosed;
 
-    private record Wanted(ClientSubscription options, CompletableFuture<Map<Long, List<Long>>> ends) {}
+    private record Wanted(
+            ClientSubscription options, CompletableFuture<Map<Long, List<Long>>> ends, boolean isRenewal) {}
 
     private record Entered(ActiveSubscription subscribed, boolean isNew, boolean getsRetained) {}
 
@@ -133,12 +134,20 @@ public final class SessionDelivery implements OpenCall {
                     sources.log.subscribe(subscribed);
                 }
             } catch (Refusal refusal) {
-                // The session loses the subscription. Otherwise its client could never connect again.
+                // The session goes on without it. Otherwise its client could never connect again.
                 if (refusal.reason() != ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
                     throw refusal;
                 }
+                if (resources.image().supports(FeatureLevel.FOURTH)) {
+                    table.deny(subscribed);
+                }
                 table.pages.changed(page);
             }
+        }
+        for (StoredSubscription stored : subscriptions.getDeniedList()) {
+            ActiveSubscription denied = ActiveSubscription.of(stored);
+            denied.page = page;
+            table.deny(denied);
         }
     }
 
@@ -155,7 +164,23 @@ public final class SessionDelivery implements OpenCall {
         if (table.pages.hasChanges()) {
             progressWriter.save();
         }
-        return announced(sources.log.topicIds());
+        return CompletableFuture.allOf(announced(sources.log.topicIds()), renewDenied());
+    }
+
+    /** Subscribes again for the client where its permission has returned. Never fails. */
+    private CompletableFuture<Void> renewDenied() {
+        List<ClientSubscription> permitted = table.denied().stream()
+                .map(denied -> denied.options)
+                .filter(options ->
+                        resources.node().access().may(client.context().principal(), consuming(options)))
+                .toList();
+        return permitted.isEmpty()
+                ? DONE
+                : allOf(subscribe(permitted, true).stream().map(result -> result.exceptionally(refused -> NOTHING)));
+    }
+
+    private static Need consuming(ClientSubscription options) {
+        return Need.subject(Action.ACTION_CONSUME, options.filters().get(0).toString());
     }
 
     /** Completes when the session learns of each new message, and knows how far these topics have older ones. */
@@ -183,9 +208,13 @@ public final class SessionDelivery implements OpenCall {
      * client, and then runs the results on its thread, which sends the retained messages.
      */
     public List<CompletableFuture<Runnable>> subscribe(List<ClientSubscription> subscriptions) {
+        return subscribe(subscriptions, false);
+    }
+
+    private List<CompletableFuture<Runnable>> subscribe(List<ClientSubscription> subscriptions, boolean isRenewal) {
         List<Wanted> wanted = subscriptions.stream()
                 .map(SessionDelivery::withGrantedQos)
-                .map(options -> new Wanted(options, ends(options)))
+                .map(options -> new Wanted(options, ends(options), isRenewal))
                 .toList();
         CompletableFuture<List<CompletableFuture<Runnable>>> installed =
                 inOrder(allOf(wanted.stream().map(Wanted::ends)), () -> install(wanted));
@@ -264,7 +293,12 @@ public final class SessionDelivery implements OpenCall {
         }
         Map<Long, List<Long>> starts = new HashMap<>();
         List<CompletableFuture<Entered>> entered = wanted.stream()
-                .map(one -> one.ends.thenApply(ends -> enter(one.options, ends, starts)))
+                .map(one -> one.ends.thenApply(ends -> {
+                    if (one.isRenewal && !table.isDenied(one.options.name())) {
+                        throw Refusal.invalid("the client has changed the subscription meanwhile");
+                    }
+                    return enter(one.options, ends, starts);
+                }))
                 .toList();
         if (concernsLogs) {
             sources.log.follow(starts);
@@ -288,15 +322,7 @@ public final class SessionDelivery implements OpenCall {
         ActiveSubscription subscribed = known == null ? new ActiveSubscription(options, WallClock.millis()) : known;
         if (known == null) {
             if (subscribed.isShared()) { // it gets queue groups
-                resources
-                        .node()
-                        .access()
-                        .checkToStore(
-                                client.context(),
-                                "Subscribe",
-                                Need.subject(
-                                        Action.ACTION_CONSUME,
-                                        options.filters().get(0).toString()));
+                resources.node().access().checkToStore(client.context(), "Subscribe", consuming(options));
             }
             subscribed.page = table.pageFor(options, resources.image().supports(FeatureLevel.THIRD));
             add(subscribed, true);
@@ -395,7 +421,7 @@ public final class SessionDelivery implements OpenCall {
         boolean concernsLogs = false;
         for (String name : names) {
             ActiveSubscription subscribed = table.get(name);
-            existed.add(subscribed != null);
+            existed.add(subscribed != null || table.forgetDenied(name));
             if (subscribed != null) {
                 if (readsLogs(subscribed)) {
                     concernsLogs = true;
@@ -465,6 +491,7 @@ public final class SessionDelivery implements OpenCall {
         ifWorking(() -> {
             sources.log.update();
             members().forEach(ShareMember::update);
+            renewDenied();
         });
     }
 

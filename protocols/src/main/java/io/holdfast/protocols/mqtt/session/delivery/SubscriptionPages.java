@@ -77,7 +77,11 @@ final class SubscriptionPages {
             StoredSubscriptions.Builder stored = StoredSubscriptions.newBuilder();
             for (ActiveSubscription one : of(number)) {
                 one.reached(positions);
-                stored.addSubscriptions(one.toStored());
+                if (one.isDenied) {
+                    stored.addDenied(ActiveSubscription.toStored(one.options));
+                } else {
+                    stored.addSubscriptions(one.toStored());
+                }
             }
             changes.put(number, stored.build());
         }

@@ -40,6 +40,7 @@ final class SubscriptionTable {
     private final FilterMap<List<ActiveSubscription>> byFilter = new FilterMap<>();
 
     private final Set<ActiveSubscription> shared = new LinkedHashSet<>(0);
+    private final Map<String, ActiveSubscription> denied = new LinkedHashMap<>(0);
     private int bytes;
     private volatile boolean hasUnknownOverlaps;
 
@@ -54,6 +55,42 @@ final class SubscriptionTable {
 
     Collection<ActiveSubscription> shared() {
         return shared;
+    }
+
+    Collection<ActiveSubscription> denied() {
+        return denied.values();
+    }
+
+    boolean isDenied(String name) {
+        return denied.containsKey(name);
+    }
+
+    /** Keeps a subscription only in its page. MQTT cannot tell a client that resumes its session to subscribe again. */
+    void deny(ActiveSubscription subscribed) {
+        subscribed.isDenied = true;
+        denied.put(subscribed.name(), subscribed);
+        addToPage(subscribed);
+    }
+
+    /** Returns whether a subscription of this name was denied. */
+    boolean forgetDenied(String name) {
+        ActiveSubscription forgotten = denied.remove(name);
+        if (forgotten != null) {
+            removeFromPage(forgotten);
+        }
+        return forgotten != null;
+    }
+
+    private void addToPage(ActiveSubscription added) {
+        int size = bytes(added.options);
+        bytes += size;
+        pages.add(added, size);
+    }
+
+    private void removeFromPage(ActiveSubscription removed) {
+        int size = bytes(removed.options);
+        bytes -= size;
+        pages.remove(removed, size);
     }
 
     /**
@@ -92,9 +129,8 @@ final class SubscriptionTable {
 
     void add(ActiveSubscription added) {
         byName.put(added.name(), added);
-        int size = bytes(added.options);
-        bytes += size;
-        pages.add(added, size);
+        forgetDenied(added.name());
+        addToPage(added);
         if (added.isShared()) {
             shared.add(added);
         } else {
@@ -129,9 +165,7 @@ final class SubscriptionTable {
 
     void remove(ActiveSubscription removed) {
         byName.remove(removed.name());
-        int size = bytes(removed.options);
-        bytes -= size;
-        pages.remove(removed, size);
+        removeFromPage(removed);
         shared.remove(removed);
         for (SubjectFilter filter : removed.filters) {
             List<ActiveSubscription> rest =

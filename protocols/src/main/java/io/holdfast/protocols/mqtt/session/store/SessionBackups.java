@@ -3,6 +3,7 @@ package io.holdfast.protocols.mqtt.session.store;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.internal.v1.ReadSessionsRequest;
 import io.holdfast.internal.v1.ReadSessionsResponse;
 import io.holdfast.internal.v1.SessionBackup;
@@ -96,6 +97,10 @@ final class SessionBackups {
         }
         if (request.getReplace()) {
             FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the replacement of a session");
+        }
+        if (backups.stream()
+                .anyMatch(backup -> SessionParts.subscriptions(backup.getRow()).getDeniedCount() > 0)) {
+            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "a subscription without a permission");
         }
         return ExportedClaims.restore(node, context, backups)
                 .thenCompose(ok -> topics(context, backups))

@@ -2,10 +2,10 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.DeliveryProgress;
+import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.RecordLocation;
