@@ -118,8 +118,8 @@ public final class RecordHolders {
         TopicRow topic = topic(replica);
         long start = replica.log().startOffset();
         Map<Cause, Hold> holds = new EnumMap<>(Cause.class);
-        Map<Cause, Long> left = limited(due, holds);
         for (Holder holder : Holder.values()) {
+            Map<Cause, Long> left = limited(due, holds);
             Map<Cause, Long> opposed = Maps.filterKeys(left, cause -> keeps(holder, cause, topic));
             long needed = opposed.isEmpty() ? NONE : Math.max(start, firstNeeded(holder, topic, replica, left, unread));
             opposed.forEach((cause, offset) -> {
@@ -131,10 +131,10 @@ public final class RecordHolders {
         return holds;
     }
 
-    /** A view, which follows the changes of the holds. */
     private static Map<Cause, Long> limited(Map<Cause, Long> due, Map<Cause, Hold> holds) {
-        return Maps.transformEntries(
-                due, (cause, offset) -> holds.containsKey(cause) ? holds.get(cause).offset : offset);
+        Map<Cause, Long> left = new EnumMap<>(due);
+        holds.forEach((cause, hold) -> left.put(cause, hold.offset));
+        return left;
     }
 
     private long firstNeeded(
