@@ -185,7 +185,8 @@ final class TopicCommands {
     private TopicRow asDeletedHome(TopicRow topic) {
         TopicRow.Builder deleted = topic.toBuilder().clearConfig();
         deleted.getDeletedHomeBuilder().setName(topic.getName()).setDeletedMs(context.nowMs());
-        return SubjectClaims.recorded(deleted.build(), topic.getConfig().getSubjectsList(), List.of(), context.nowMs());
+        return SubjectClaims.recorded(
+                image, deleted.build(), topic.getConfig().getSubjectsList(), List.of(), context.nowMs());
     }
 
     /** Its name and its subjects are free for other topics, and no retention applies. */
