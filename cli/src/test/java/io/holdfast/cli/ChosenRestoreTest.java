@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.backup.DisturbedRestore;
@@ -14,8 +15,12 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
+import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.QueueLeases;
 import io.holdfast.client.SeekTarget;
+import io.holdfast.client.SettledRetention;
+import io.holdfast.client.Settlement;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -38,8 +43,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores of a chosen time or backup, and into a cluster that differs from the one of the backup. */
 @Tag("ci")
@@ -298,6 +301,107 @@ class ChosenRestoreTest {
     }
 
     @Test
+    void shouldRefuseClientsUntilItEndsAndContinueWithALaterBackup() {
+        TopicConfig config = client.topics()
+                .create(
+                        "t",
+                        TopicConfig.builder()
+                                .subjects("a.>")
+                                .retainFor(Duration.ofDays(1))
+                                .build())
+                .config();
+        write("t", "a");
+        send(record("t", "later").withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
+        backup("create");
+        client.schedules()
+                .cancel(
+                        "t",
+                        List.of(client.schedules()
+                                .list("t", "", 1)
+                                .records()
+                                .get(0)
+                                .id()));
+        write("t", "b");
+        backup("create");
+        clear();
+
+        assertThatThrownBy(() -> DisturbedRestore.run(
+                        client, folder, () -> client.topics().get("missing")))
+                .isInstanceOf(IOException.class);
+
+        assertThat(client.topics().get("t").config()).isEqualTo(config);
+        assertThatThrownBy(() -> write("t", "early")).hasMessageContaining("read-only");
+
+        backup("restore", "--resume");
+
+        write("t", "c");
+        assertThat(values("t")).containsExactly("a", "b", "c");
+        assertThat(succeed("mirror", "status").out()).asString(UTF_8).doesNotContain("promoted");
+    }
+
+    @Test
+    void shouldNameTheLimitsThatDeleteRestoredRecordsAndLeaveThemOutOnRequest() throws IOException {
+        client.topics()
+                .create("t", TopicConfig.builder().retainBytes(987_654_321).build());
+        client.topics()
+                .create(
+                        "young",
+                        TopicConfig.builder().retainFor(Duration.ofDays(1)).build());
+        write("young", "a");
+        client.backups()
+                .restore(
+                        TopicPartition.of("t", 0),
+                        0,
+                        List.of(StoredRestore.batch(0, 1000), StoredRestore.batch(1, 2000)));
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "\"retain-bytes\" : 987654321", "\"retain-for\" : \"7d\"");
+
+        assertThat(backup("restore", "--plan").err())
+                .contains("topic t keeps records for 168h", "--keep-records")
+                .doesNotContain("young");
+        assertThat(backup("restore", "--topic=t=aged").err())
+                .contains("topic aged now delete up to 2 restored records");
+        assertThat(backup("restore", "--topic=t", "--keep-records").err())
+                .contains("holdfast topic update t --retain-for 168h");
+
+        assertThat(client.topics().get("t").config().retainFor()).isNull();
+        assertThat(values("t")).hasSize(2);
+    }
+
+    @Test
+    void shouldSendTheLettersOfADeletedGroupOfAWorkQueueThatHasANewGroup() {
+        client.topics()
+                .create(
+                        "t",
+                        TopicConfig.builder()
+                                .settled(SettledRetention.WORK_QUEUE)
+                                .build());
+        create("letters");
+        client.mirrors().demote(client.mirrors().describe("letters").status());
+        write("t", "a");
+        client.queueGroups()
+                .create(
+                        "t",
+                        "old",
+                        QueueGroupConfig.builder().deadLetterTopic("letters").build());
+        QueueLeases leases = client.queueLeases("t", "old", "worker");
+        leases.settle(leases.poll(1, Duration.ofSeconds(30), null).get(0), Settlement.Outcome.REJECT, null, "");
+        client.queueGroups().delete("t", "old");
+        client.queueGroups().create("t", "new", QueueGroupConfig.builder().build());
+        backup("create");
+        clear();
+
+        backup("restore");
+
+        assertThat(client.queueGroups().list("t")).map(QueueGroup::name).containsExactly("new");
+        while (values("letters").isEmpty()) {
+            LockSupport.parkNanos(10_000_000);
+        }
+        assertThat(values("letters")).containsExactly("a");
+    }
+
+    @Test
     void shouldNotResumeALastingTopicInAnEphemeralOne() {
         create("t", "a");
         backup("create");
@@ -325,9 +429,8 @@ class ChosenRestoreTest {
         assertThat(values("other")).containsExactly("x");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void shouldKeepOffsetsAndTimesOfSingleRecordsOnANodeWithSmallLimits(int level, @TempDir Path data)
+    @Test
+    void shouldKeepOffsetsAndTimesOfSingleRecordsOnANodeWithSmallLimitsOnceItIsUpgraded(@TempDir Path data)
             throws Exception {
         create("t");
         TopicPartition partition = TopicPartition.of("t", 0);
@@ -343,12 +446,17 @@ class ChosenRestoreTest {
         backup("create");
 
         try (Node small = OneNode.start(
-                        FixturesTest.unzip(data, level, "ratis-stopped"),
+                        FixturesTest.unzip(data, 3, "ratis-stopped"),
                         OneNode.newHost(),
                         "partitions.engine=ratis",
                         "limits.batch-size=64KiB",
                         "limits.record-size=32KiB");
                 HoldfastClient restored = HoldfastClient.connect(small.address())) {
+            assertThat(CommandRun.of("backup", "restore", folder.toString(), "-a", small.address())
+                            .err())
+                    .contains("holdfast cluster upgrade");
+            assertThat(restored.topics().list("t")).map(Topic::name).doesNotContain("t");
+            CommandRun.output("cluster", "upgrade", "-a", small.address());
             CommandRun.output("backup", "restore", folder.toString(), "-a", small.address());
 
             assertThat(StoredRestore.places(restored, "t"))

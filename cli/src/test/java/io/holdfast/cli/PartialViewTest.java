@@ -2,13 +2,24 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.client.ClientSettings;
+import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.Position;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.SeekTarget;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.node.Node;
 import io.holdfast.v1.RetainedMessage;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -74,6 +85,70 @@ class PartialViewTest {
             assertThat(new String(run(ROBOT, 0, "backup", "create", place).out(), UTF_8))
                     .contains("1 retained messages");
         }
+    }
+
+    @Test
+    void shouldRestoreATopicWithoutAPermissionOnTheCluster(@TempDir Path data, @TempDir Path backups) throws Exception {
+        CommandRun.output(
+                "certificate", "create", "--out", folder.toString(), host, "--user", "admin", "--user", ROBOT);
+        String place = backups.toString();
+        try (Node node = OneNode.start(data, host, "security.certificates=" + folder);
+                HoldfastClient admin = connect(node.address(), "admin");
+                HoldfastClient robot = connect(node.address(), ROBOT)) {
+            admin.topics().create("own", TopicConfig.builder().subjects("own.>").build());
+            admin.queueGroups()
+                    .create("own", "workers", QueueGroupConfig.builder().build());
+            admin.consumerGroups()
+                    .create("foreign", ConsumerGroupConfig.builder().build());
+            admin.consumerGroups().seek("foreign", List.of(new SeekTarget("own", 0, Position.earliest())));
+            try (Producer producer = admin.newProducer()) {
+                producer.send(ProducerRecord.of("own", null, new byte[1])).join();
+                producer.send(ProducerRecord.of("own", null, new byte[1])
+                                .withDeliverAt(Instant.now().plusSeconds(3600)))
+                        .join();
+            }
+            run("admin", 0, "backup", "create", place);
+            MirroredTopic source = admin.mirrors().describe("own");
+            MirroredTopic forged = new MirroredTopic(
+                    source.status(),
+                    MirrorStatus.BACKUP + "any/1",
+                    source.definition(),
+                    null,
+                    source.formerSubjects(),
+                    source.partitions(),
+                    List.of(),
+                    source.projects());
+            admin.topics().delete("own");
+            run("admin", 0, "user", "create", ROBOT);
+            for (String action : List.of("create", "alter", "publish", "consume")) {
+                run("admin", 0, "permission", "grant", ROBOT, action, "own");
+            }
+            run("admin", 0, "permission", "grant", ROBOT, "create", "--group", "workers");
+            run("admin", 0, "permission", "grant", ROBOT, "alter", "--group", "workers");
+            assertThatThrownBy(() -> robot.mirrors().follow(forged, 0, 1))
+                    .hasMessageContaining("may not create subject");
+            run("admin", 0, "permission", "grant", ROBOT, "create", "--subject", "own.>");
+            assertThatThrownBy(() -> robot.mirrors().follow(source, 0, 1))
+                    .hasMessageContaining("may not alter the cluster");
+
+            assertThat(run(ROBOT, 0, "backup", "restore", place, "--topic=own").err())
+                    .contains("left out the offsets of consumer group foreign in own (partition 0 at 0)");
+            run(ROBOT, 0, "backup", "restore", place, "--topic=own", "--resume");
+
+            MirroredTopic restored = admin.mirrors().describe("own");
+            assertThat(restored.partitions().get(0))
+                    .extracting("end", "scheduled")
+                    .containsExactly(1L, 1L);
+            assertThat(restored.queueGroups()).hasSize(1);
+            assertThatThrownBy(() -> robot.mirrors().demote(restored.status()))
+                    .hasMessageContaining("may not alter the cluster");
+        }
+    }
+
+    private HoldfastClient connect(String address, String user) {
+        return HoldfastClient.connect(ClientSettings.builder(address)
+                .certificates(folder.resolve(user))
+                .build());
     }
 
     private void retainAMessage() {

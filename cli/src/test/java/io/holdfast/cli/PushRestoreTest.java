@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -80,12 +81,11 @@ class PushRestoreTest {
             assertThat(CommandRun.of("backup", "restore", backup, "-a", node.address())
                             .err())
                     .contains("push.allowed-hosts", "--resume");
-            assertThat(client.queueGroups()
-                            .describe("t", "g")
-                            .partitions()
-                            .get(0)
-                            .ready())
-                    .isPositive();
+            assertThat(client.mirrors().describe("t").status().isReadOnly()).isTrue();
+            assertThat(StoredState.values(client, "t")).hasSize(2);
+            assertThat(CommandRun.of("mirror", "status", "-a", node.address()).out())
+                    .asString(UTF_8)
+                    .contains("its restore has not finished");
         }
         assertThat(posts).isEmpty();
 

@@ -2,9 +2,12 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.backup.DisturbedRestore;
+import io.holdfast.client.CancelResult;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.HoldfastClient;
@@ -13,9 +16,6 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueGroupAdmin;
 import io.holdfast.client.QueueGroupConfig;
-import io.holdfast.client.Reader;
-import io.holdfast.client.ReaderSettings;
-import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.client.TopicConfig;
@@ -49,7 +49,8 @@ class ResumedRestoreTest {
         try (Node node = OneNode.start(directory.resolve("data"), HOST);
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             client.topics().create("t", 1, 1);
-            Instant soon = Instant.now().plusSeconds(20);
+            client.backups().cuts().hold(1, true);
+            Instant soon = Instant.now().plusSeconds(2);
             try (Producer producer = client.newProducer()) {
                 producer.send(record("now"));
                 for (int i = 0; i < SOON; i++) {
@@ -61,30 +62,30 @@ class ResumedRestoreTest {
             }
             String folder = directory.resolve("backups").toString();
             CommandRun.output("backup", "create", folder, "-a", node.address());
-            restore(folder, node);
+            List<ScheduledRecord> all = client.schedules().list("t", "", 1_000).records();
+            client.topics().delete("t");
+            client.backups().cuts().release(1);
 
-            // As after an interruption: some are missing, and the others go into the log before the restore goes on.
-            List<String> missing = client.schedules().list("copy", "", 1_000).records().stream()
-                    .map(ScheduledRecord::id)
-                    .skip(SOON + 100)
-                    .toList();
-            client.schedules().cancel("copy", missing);
-            while (client.topics().offsets("copy", Position.latest()).get(0) < 1 + SOON) {
+            assertThatThrownBy(() -> DisturbedRestore.run(client, Path.of(folder), () -> {
+                        client.mirrors()
+                                .copyScheduled(client.mirrors().describe("t").status(), 0, all.subList(10, 110));
+                        throw new IllegalStateException("interrupted");
+                    }))
+                    .hasStackTraceContaining("interrupted");
+            CommandRun.output("backup", "restore", folder, "--resume", "-a", node.address());
+            while (client.schedules().list("t", "", 1).totalRecords() > LATER) {
                 Thread.sleep(50);
             }
-            restore(folder, node, "--resume");
+            CommandRun.output("backup", "restore", folder, "--resume", "-a", node.address());
 
-            assertThat(client.schedules().list("copy", "", 1_000).records())
+            assertThat(client.schedules().list("t", "", 1_000).records())
                     .extracting(one -> new String(one.record().value(), UTF_8))
                     .hasSize(LATER)
                     .doesNotHaveDuplicates();
-            List<String> log = new ArrayList<>();
-            try (Reader reader = client.newReader(ReaderSettings.of("copy"))) {
-                for (ReceivedRecord one : reader) {
-                    log.add(new String(one.value(), UTF_8));
-                }
-            }
-            assertThat(log).hasSize(1 + SOON).doesNotHaveDuplicates();
+            assertThat(StoredState.values(client, "t")).hasSize(1 + SOON).doesNotHaveDuplicates();
+            assertThat(client.schedules()
+                            .cancel("t", List.of(all.get(all.size() - 1).id())))
+                    .allMatch(CancelResult::isCancelled);
         }
     }
 

@@ -12,6 +12,7 @@ import io.holdfast.client.grpc.ConsumerGroupMessages;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.MirrorMessages;
 import io.holdfast.client.grpc.StreamMessages;
+import io.holdfast.client.grpc.TopicMessages;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
@@ -31,12 +32,14 @@ import io.holdfast.v1.QueueGroupCut;
 import io.holdfast.v1.ReportMirrorsRequest;
 import io.holdfast.v1.SetMirrorRoleRequest;
 import io.holdfast.v1.TopicDefinition;
+import io.holdfast.v1.TopicEntry;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The steps of {@code holdfast mirror}. A write takes the status of its topic, and fails with VERSION_MISMATCH if the role has changed
@@ -111,6 +114,24 @@ public final class MirrorAdmin {
                 .setReplicas(replicas);
         source.queueGroups().forEach(one -> request.addQueueGroups(one.group().name()));
         call(service -> service.followSource(request.build()));
+    }
+
+    /**
+     * The {@link MirroredTopic#definition} of a topic in a backup.
+     *
+     * @param keys as for {@link BackupAdmin#restoreTopic}
+     * @param entry see {@link ProjectBackups#export}; null if it has none
+     */
+    public static byte[] definition(
+            TopicConfig config, List<PartitionKeys> keys, boolean deadLetters, byte @Nullable [] entry) {
+        TopicDefinition.Builder definition = TopicDefinition.newBuilder()
+                .setConfig(TopicMessages.toProto(config).toBuilder().clearReplicas())
+                .addAllKeys(keys.stream().map(TopicMessages::toProto).toList())
+                .setDeadLetters(deadLetters);
+        if (entry != null) {
+            definition.setEntry(ProjectBackups.parse(TopicEntry.parser(), entry));
+        }
+        return definition.build().toByteArray();
     }
 
     /** Gives the mirror of a stream other settings than its source has. Call it during a promotion, or a running mirror undoes it. */

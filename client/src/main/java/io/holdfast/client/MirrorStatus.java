@@ -21,6 +21,9 @@ public record MirrorStatus(
         long skip,
         List<String> queueGroups,
         @Nullable Progress progress) {
+    /** How the source of a topic begins that a restore has created. */
+    public static final String BACKUP = "backup:";
+
     /** What the topic accepts. */
     public enum Role {
         /** It has never been read-only. */
@@ -48,6 +51,11 @@ public record MirrorStatus(
             int stoppedPartitions,
             String problem,
             long missedRecords) {}
+
+    /** Whether a restore has created the topic. It is read-only until that has ended. */
+    public boolean isFromBackup() {
+        return source.startsWith(BACKUP);
+    }
 
     public boolean isReadOnly() {
         return role == Role.FOLLOWING || role == Role.PROMOTING;

@@ -51,4 +51,14 @@ public final class StreamBackups {
         return calls.repeat(StreamServiceGrpc::newBlockingStub, service -> service.copyGaps(request))
                 .getApplied();
     }
+
+    /** Deletes the records that a restored stream does not keep once they are settled. Call it when all its groups have their positions. */
+    public void removeSettled(MirrorStatus stream) {
+        CopyGapsRequest request = CopyGapsRequest.newBuilder()
+                .setTopic(stream.topic().name())
+                .setMirrorEpoch(stream.epoch())
+                .setSettled(true)
+                .build();
+        calls.repeat(StreamServiceGrpc::newBlockingStub, service -> service.copyGaps(request));
+    }
 }

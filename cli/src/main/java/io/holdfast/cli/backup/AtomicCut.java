@@ -93,7 +93,7 @@ final class AtomicCut implements CutSource {
 
     /** The count finds a record that a leader has appended before it knew of the hold. */
     private List<ScheduledRecord> scheduled(BackupCut.Log log, long count) throws IOException {
-        List<ScheduledRecord> records = WaitingRecords.of(client, log.topic()).stream()
+        List<ScheduledRecord> records = ScheduledFile.list(client, log.topic()).stream()
                 .filter(one -> one.partition() < log.partitions().size()
                         && log.partitions().get(one.partition()).schedule().includes(one))
                 .toList();

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -194,8 +195,7 @@ public final class BackupCommand extends CommandGroup {
                         + " again.",
                 "",
                 "Topics named holdfast-deleted-ID hold the dead letters of deleted queues. The restore sends"
-                        + " these letters, and deletes the topics. Below feature level 3, records that were written one by"
-                        + " one are restored slowly."
+                        + " these letters, and deletes the topics."
             })
     int restore(
             @Mixin ConnectOptions connect,
@@ -240,6 +240,11 @@ public final class BackupCommand extends CommandGroup {
                     Integer replicas,
             @Option(names = "--partial", description = "Also accept a backup that was made with --partial.")
                     boolean partial,
+            @Option(
+                            names = "--keep-records",
+                            description =
+                                    "Restore the topics without their limits of age and size, which would delete old records at once.")
+                    boolean keepsRecords,
             @Option(names = "--resume", description = "Continue an interrupted restore.") boolean resume,
             @Option(names = "--plan", description = "Only print what would change.") boolean plan)
             throws IOException {
@@ -266,16 +271,14 @@ public final class BackupCommand extends CommandGroup {
             }
             noteIfBehind(whole.records());
             RestoreChoice choice = whole.with(only, replicas);
-            RestoreRun run = new RestoreRun(client, backups, choice);
-            List<String> inTheWay = run.inTheWay();
+            List<String> inTheWay = RestorePlan.inTheWay(client, choice);
             if (!inTheWay.isEmpty() && !resume) {
                 throw new ConfigException("the cluster already has " + String.join(", ", inTheWay)
                         + ". Delete them, restore under another name with --topic TOPIC=NAME, or continue with"
                         + " --resume");
             }
-            run.plan().forEach(Output::error);
-            DeclarationRestore declarations = DeclarationRestore.of(choice);
-            declarations.notes().forEach(Output::error);
+            RestorePlan planned = RestorePlan.of(client, backups, choice, keepsRecords);
+            planned.notes().forEach(Output::error);
             String what = choice.parts().size() + " topics of the backup of "
                     + choice.records().time();
             if (plan) {
@@ -284,12 +287,13 @@ public final class BackupCommand extends CommandGroup {
                             + topic.partitions().size() + " partitions, "
                             + (at == null ? "" : "at most ") + topic.records() + " records");
                 }
-                declarations.plan().forEach(Output::line);
-                new SessionRestore(backups, choice).plan().forEach(Output::line);
+                ChosenDeclarations.of(choice).plan().forEach(Output::line);
+                Optional.ofNullable(choice.sessions())
+                        .flatMap(Snapshot::sessionsText)
+                        .ifPresent(Output::line);
                 Output.line("would restore " + what);
             } else {
-                run.run();
-                Output.line("restored " + run.restoredRecords() + " records, " + what);
+                Output.line("restored " + new RestoreRun(client, planned).run() + " records, " + what);
             }
         }
         return 0;

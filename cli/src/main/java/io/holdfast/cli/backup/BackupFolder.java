@@ -83,6 +83,11 @@ final class BackupFolder {
         }
     }
 
+    /** The id of the cluster that the backups belong to. */
+    String cluster() throws IOException {
+        return owner().cluster;
+    }
+
     private Owner owner() throws IOException {
         Owner owner;
         try (InputStream in = store.open(OWNER)) {

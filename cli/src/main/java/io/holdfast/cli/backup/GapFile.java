@@ -3,14 +3,11 @@ package io.holdfast.cli.backup;
 import io.holdfast.client.ExportedPage;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.StreamBackups;
 import io.holdfast.client.Topic;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,30 +38,5 @@ record GapFile(HoldfastClient client, BackupFolder folder) {
                                     return new ExportedPage(page.items(), streams.isEmpty() ? "" : "0");
                                 },
                                 hold);
-    }
-
-    /** A stream that denies deletions has its settings, so an earlier attempt has restored its gaps. */
-    void restore(RestoreChoice choice) throws IOException {
-        Snapshot source = choice.positions();
-        if (source == null || source.gaps() == null) {
-            return;
-        }
-        Set<String> unfinished = client.backups().topics().stream()
-                .filter(topic -> topic.config().stream() != null
-                        && !topic.config().stream().denyDelete()
-                        && !topic.config().stream().denyPurge())
-                .map(Topic::name)
-                .collect(Collectors.toSet());
-        Map<Long, String> names = choice.parts().stream()
-                .collect(Collectors.toMap(Snapshot.TopicPart::topicId, part -> choice.newName(part.name())));
-        folder.gaps(source.id()).restore(source.gaps(), lists -> {
-            for (byte[] gaps : lists) {
-                String name = names.getOrDefault(StreamBackups.topicId(gaps), "");
-                if (unfinished.contains(name)) {
-                    client.backups().streams().copyGaps(name, 0, gaps);
-                }
-            }
-            return lists.size();
-        });
     }
 }

@@ -1,11 +1,8 @@
 package io.holdfast.cli.backup;
 
-import io.holdfast.client.ErrorReason;
 import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.SnapshotConfig;
-import io.holdfast.record.WallClock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,37 +43,7 @@ record GroupSnapshotPart(
         return parts;
     }
 
-    /**
-     * Restores the snapshots of the chosen topics, after their records. A topic with a new name gets none, because the name of a snapshot
-     * is unique in the cluster, and the original may still be there.
-     *
-     * @param groups notes the failures
-     */
-    static void restore(HoldfastClient client, RestoreChoice choice, GroupRestore groups) {
-        Snapshot source = choice.positions();
-        List<GroupSnapshotPart> parts = source == null ? null : source.groupSnapshots();
-        for (GroupSnapshotPart part : parts == null ? List.<GroupSnapshotPart>of() : parts) {
-            if (part.topic.equals(choice.topics().get(part.topic))) {
-                groups.attempt("snapshot " + part.name, List.of(part.topic), () -> part.restore(client));
-            }
-        }
-    }
-
-    private void restore(HoldfastClient client) {
-        Instant expires = Instant.parse(expireTime);
-        // With more states than partitions, it belonged to an earlier topic of this name.
-        if (!expires.isAfter(WallClock.now())
-                || states.size() > client.topics().get(topic).config().partitions()) {
-            return;
-        }
-        try {
-            client.backups().restoreSnapshot(name, topic, group, new SnapshotConfig(expires, labels), states);
-        } catch (HoldfastException e) {
-            boolean wasRestored = e.reason() == ErrorReason.SNAPSHOT_EXISTS
-                    && client.snapshots().get(name).topic().equals(topic);
-            if (!wasRestored) {
-                throw e;
-            }
-        }
+    GroupSnapshot snapshot() {
+        return new GroupSnapshot(name, topic, group, Instant.EPOCH, Instant.parse(expireTime), labels);
     }
 }

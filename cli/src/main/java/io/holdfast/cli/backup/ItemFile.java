@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.io.Closeables;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
@@ -7,12 +8,12 @@ import io.holdfast.client.ExportedPage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The sessions, retained messages or gaps of a backup: see docs/formats/backup.md. Only one page is in memory at a time. */
 record ItemFile(BackupStore store, String name) {
-    private static final int CALL_ITEMS = 1000;
-    private static final int CALL_BYTES = 512 << 10;
 
     /**
      * @param pages exports the page with a token
@@ -69,28 +68,34 @@ record ItemFile(BackupStore store, String name) {
     }
 
     /**
-     * Hands the items over in lists that fit into a call. {@link #check} the file first.
+     * {@link #check} the file first, and close the stream. It throws {@link UncheckedIOException}.
      *
-     * @return the sum of the results of the calls
+     * @param part null if the backup has no such file
      */
-    long restore(ItemsPart part, ToIntFunction<List<byte[]>> call) throws IOException {
-        long restored = 0;
-        List<byte[]> items = new ArrayList<>();
-        int bytes = 0;
-        try (InputStream file = store.open(name)) {
-            CodedInputStream in = CodedInputStream.newInstance(file);
-            for (long i = 0; i < part.count(); i++) {
-                in.resetSizeCounter(); // or it ends after 2 GiB
-                byte[] item = in.readByteArray();
-                if (items.size() == CALL_ITEMS || (!items.isEmpty() && bytes + item.length > CALL_BYTES)) {
-                    restored += call.applyAsInt(items);
-                    items = new ArrayList<>();
-                    bytes = 0;
-                }
-                items.add(item);
-                bytes += item.length;
-            }
+    Stream<byte[]> read(@Nullable ItemsPart part) {
+        if (part == null) {
+            return Stream.empty();
         }
-        return restored + call.applyAsInt(items);
+        InputStream file = unchecked(() -> store.open(name));
+        CodedInputStream in = CodedInputStream.newInstance(file);
+        return LongStream.range(0, part.count())
+                .mapToObj(i -> unchecked(() -> {
+                    in.resetSizeCounter(); // or it ends after 2 GiB
+                    return in.readByteArray();
+                }))
+                .onClose(() -> Closeables.closeQuietly(file));
+    }
+
+    /** Reads from a backup. */
+    interface Read<T> {
+        T get() throws IOException;
+    }
+
+    static <T> T unchecked(Read<T> read) {
+        try {
+            return read.get();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

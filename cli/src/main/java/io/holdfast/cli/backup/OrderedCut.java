@@ -79,7 +79,7 @@ final class OrderedCut implements CutSource {
         List<BackupCut.Queue> queues = queues(positions);
         Map<String, byte[]> projects = client.backups().projects().export();
         for (Topic topic : topics) {
-            schedules.store(topic, WaitingRecords.of(client, topic));
+            schedules.store(topic, ScheduledFile.list(client, topic));
         }
         endsNanos = System.nanoTime();
         List<BackupCut.Log> logs = new ArrayList<>();

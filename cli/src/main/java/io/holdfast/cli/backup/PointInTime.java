@@ -282,8 +282,8 @@ final class PointInTime {
 
     /** Those of the earlier backup, and the queues of new topics with their bindings and exchanges. */
     private ObjectNode declarations(List<QueueGroupPart> newGroups) {
-        Declarations all = DeclarationRestore.savedIn(earlier);
-        Declarations after = DeclarationRestore.savedIn(later);
+        Declarations all = ChosenDeclarations.savedIn(earlier);
+        Declarations after = ChosenDeclarations.savedIn(later);
         Set<Name> queues = newGroups.stream()
                 .map(QueueGroupPart::queue)
                 .filter(Objects::nonNull)

@@ -33,13 +33,16 @@ final class RestoreCheck {
     void plan(RestoreChoice choice) {
         Snapshot backup = choice.records();
         String where = backup.time() + ": ";
-        attempt(where, () -> new SessionRestore(folder, choice).check());
+        Snapshot sessions = choice.sessions();
+        if (sessions != null) {
+            attempt(where, () -> folder.checkItems(sessions));
+        }
         Snapshot positions = choice.positions();
         Snapshot.ItemsPart gaps = positions == null ? null : positions.gaps();
         if (positions != null && gaps != null) {
             attempt(where, () -> folder.gaps(positions.id()).check(gaps));
         }
-        attempt(where, () -> DeclarationRestore.of(choice));
+        attempt(where, () -> ChosenDeclarations.of(choice));
         for (QueueGroupPart group : backup.queueGroups()) {
             if (choice.topics().containsKey(group.topic())) {
                 attempt(
@@ -55,7 +58,7 @@ final class RestoreCheck {
                             group.settings(), ConsumerGroupConfig.builder().build(), group.name()));
         }
         for (TopicPart topic : choice.parts()) {
-            attempt(where, () -> TopicRestore.saved(topic));
+            attempt(where, () -> SavedTopic.settings(topic));
             attempt(where, () -> folder.readScheduled(backup, topic.name()));
             choice.sourcesOf(topic).forEach(source -> findFiles(where, source.topic()));
         }

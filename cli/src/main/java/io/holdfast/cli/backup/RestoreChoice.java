@@ -82,6 +82,21 @@ record RestoreChoice(
         return positions == null ? records : positions;
     }
 
+    /** The backup with the sessions and retained messages. They belong to no topic, so they come only with the whole cluster. */
+    @Nullable
+    Snapshot sessions() {
+        return isWhole ? positions : null;
+    }
+
+    boolean isRenamed(String topic) {
+        return !newName(topic).equals(topic);
+    }
+
+    /** Whether the topic has records of a later time than its positions. */
+    boolean isBetweenBackups(TopicPart topic) {
+        return sourcesOf(topic).size() > 1;
+    }
+
     List<Source> sourcesOf(TopicPart topic) {
         return sources.getOrDefault(topic.topicId(), List.of());
     }

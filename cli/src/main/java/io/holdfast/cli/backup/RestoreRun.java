@@ -1,102 +1,108 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
-import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
-import io.holdfast.cli.backup.Snapshot.Range;
+import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.CopiedTopic;
+import io.holdfast.cli.copy.CopyFailures;
+import io.holdfast.cli.copy.ExceededLimits;
 import io.holdfast.cli.copy.Parallel;
-import io.holdfast.client.ErrorReason;
+import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.QueueCopy;
+import io.holdfast.cli.copy.StateCopy;
+import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
-import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
-import io.holdfast.record.WallClock;
-import io.holdfast.subject.RecordSubjects;
-import io.holdfast.subject.Subject;
-import io.holdfast.subject.SubjectFilter;
+import io.holdfast.consensus.metadata.SubjectHomes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a backup into a cluster: topics with their settings, records with their offsets and append times, group positions, scheduled
- * records, declarations, retained messages and sessions. It can continue an interrupted restore.
+ * Restores a backup as a mirror copies a cluster: into read-only topics that have their settings, and that are promoted last. It can
+ * continue an interrupted restore.
  */
 final class RestoreRun {
+    private static final int DESCRIPTIONS_MAX = 3;
+
     private final HoldfastClient client;
-    private final BackupFolder folder;
+    private final RestorePlan plan;
+    private final SavedState state;
     private final RestoreChoice choice;
-    private final TopicRestore topics;
+    private final String cluster;
     private final RecordProgress progress;
 
-    RestoreRun(HoldfastClient client, BackupFolder folder, RestoreChoice choice) {
+    RestoreRun(HoldfastClient client, RestorePlan plan) throws IOException {
         this.client = client;
-        this.folder = folder;
-        this.choice = choice;
-        this.topics = new TopicRestore(client, choice);
-        this.progress = new RecordProgress(
+        this.plan = plan;
+        state = plan.state();
+        choice = state.choice();
+        cluster = state.folder().cluster();
+        progress = new RecordProgress(
                 "restoring",
                 choice.parts().stream().mapToLong(TopicPart::records).sum());
     }
 
-    long restoredRecords() {
+    /** Returns the number of records that it has written. */
+    long run() throws IOException {
+        copyRecords();
+        Map<String, CopiedTopic> copies = new ConcurrentSkipListMap<>();
+        CopyFailures ofDeleted = new CopyFailures();
+        forEach(plan.unfinished(), topic -> copies.put(topic.name(), beginPromotion(topic, ofDeleted)));
+        List<CopyFailures.Failure> failures = new ArrayList<>(ofDeleted.all());
+        failures.addAll(copyState(List.copyOf(copies.values())));
+
+        Set<String> present =
+                client.backups().topics().stream().map(Topic::name).collect(Collectors.toSet());
+        Sets.difference(copies.keySet(), present)
+                .forEach(name -> Output.error("left out topic " + name + ", which was deleted during the restore"));
+        failures.removeIf(one -> copies.containsKey(one.topic()) && !present.contains(one.topic()));
+        List<SavedTopic> complete = plan.unfinished().stream()
+                .filter(topic -> present.contains(topic.name()) && !waitsFor(failures, topic))
+                .toList();
+        forEach(
+                complete,
+                topic -> promote(
+                        topic, Objects.requireNonNull(copies.get(topic.name())).to()));
+        if (!failures.isEmpty()) {
+            complete.forEach(topic -> copies.remove(topic.name()));
+            throw incomplete(failures, Sets.intersection(copies.keySet(), present));
+        }
+        for (SavedTopic topic : state.topics().values()) {
+            if (topic.isDeleted()) { // the cluster keeps it until its records have left
+                Deletions.skipping(() -> client.topics().delete(topic.name()));
+            }
+        }
         return progress.records();
     }
 
-    /** Topics and groups that the cluster already has, of those to restore. */
-    List<String> inTheWay() {
-        Set<String> names = new HashSet<>(choice.topics().values());
-        List<String> found = client.backups().topics().stream()
-                .map(Topic::name)
-                .filter(names::contains)
-                .map(name -> "topic " + name)
-                .collect(Collectors.toCollection(ArrayList::new));
-        if (choice.isWhole() && choice.positions() != null) {
-            Set<String> groups = choice.positions().consumerGroups().stream()
-                    .map(ConsumerGroupPart::name)
-                    .collect(Collectors.toSet());
-            client.consumerGroups().list().stream()
-                    .filter(group -> groups.contains(group.name()))
-                    .forEach(group -> found.add("consumer group " + group.name()));
-        }
-        return found;
+    private static void forEach(List<SavedTopic> topics, Consumer<SavedTopic> step) throws IOException {
+        Parallel.run(topics.stream()
+                .<Parallel.Task>map(topic -> () -> step.accept(topic))
+                .toList());
     }
 
-    /**
-     * Checks the backup and the cluster. Call it before {@link #run}.
-     *
-     * @return a note for each difference from the backup
-     */
-    List<String> plan() throws IOException {
-        RestoreCheck check = new RestoreCheck(folder);
-        check.plan(choice);
-        if (!check.problems().isEmpty()) {
-            throw new IOException(String.join("; ", check.problems()));
-        }
-        new CutRestore(client, choice).checkFeatureLevel();
-        return topics.plan();
-    }
-
-    void run() throws IOException {
-        SessionRestore sessions = new SessionRestore(folder, choice);
-        Map<String, List<Long>> ends = new LinkedHashMap<>();
+    private void copyRecords() throws IOException {
         List<Parallel.Task> tasks = new ArrayList<>();
-        choice.parts().forEach(topics::create);
-        for (TopicPart topic : choice.parts()) {
-            String name = choice.newName(topic.name());
-            ends.put(name, ends(topic));
-            List<Long> present = client.topics().offsets(name, Position.latest());
-            for (int p = 0; p < topic.partitions().size(); p++) {
-                PartitionRestore partition = new PartitionRestore(client, folder, choice, topic, p, progress);
-                long end = present.get(p);
-                tasks.add(() -> partition.run(end));
+        for (SavedTopic topic : plan.unfinished()) {
+            MirroredTopic target = follow(topic);
+            for (int p = 0; p < target.partitions().size(); p++) {
+                PartitionRestore partition = new PartitionRestore(client, state.folder(), choice, topic.part(), p);
+                tasks.add(() -> partition.run(target, progress));
             }
         }
         try {
@@ -104,97 +110,133 @@ final class RestoreRun {
         } finally {
             progress.clear();
         }
-        new GapFile(client, folder).restore(choice);
-        CutRestore cut = new CutRestore(client, choice);
-        GroupRestore groups = new GroupRestore(client, choice, cut);
-        sessions.run(client, groups);
-        for (TopicPart topic : choice.parts()) {
-            if (topics.config(topic).subjects().isEmpty()) {
-                restoreScheduled(topic, scheduled(topic, any -> true), groups);
+    }
+
+    /** Creates a topic, or takes it back to the start of its promotion. An earlier attempt may have had another backup. */
+    private MirroredTopic follow(SavedTopic topic) {
+        MirroredTopic from = topic.described(cluster, plan.groups(topic));
+        MirrorStatus present = plan.present(topic);
+        if (present == null) {
+            client.mirrors().follow(from, 0, topic.config().replicas());
+        } else {
+            client.mirrors().demote(present);
+            MirroredTopic to = client.mirrors().describe(topic.name());
+            if (present.isFromBackup()) {
+                new QueueCopy(client, new CopiedTopic(from, to)).deleteStale();
             }
-            groups.restoreQueueGroups(topic, ends);
+            client.mirrors().follow(from, to.status().epoch(), 0);
         }
-        GroupSnapshotPart.restore(client, choice, groups);
-        DeclarationRestore.of(choice).run(client, groups);
-        new ProjectRestore(client, choice).run(groups);
-        new ConsumerGroupRestore(client, choice, groups, ends).run();
-        List<TopicPart> homes = choice.parts().stream()
-                .filter(topic -> !topics.config(topic).subjects().isEmpty())
-                .toList();
-        cut.restoreFormerSubjects(groups);
-        for (TopicPart topic : homes) {
-            restoreUnlisted(topic, groups);
-            restoreSubjects(topic, groups);
-        }
-        cut.restoreRest(groups);
-        for (TopicPart topic : homes) {
-            restoreScheduled(topic, scheduled(topic, unlistedIn(topic).negate()), groups);
-        }
-        for (TopicPart topic : choice.parts()) { // only now, because the limits delete what no group needs
-            groups.restoreSettings(choice.newName(topic.name()), topics.config(topic));
-        }
-        groups.resumeQueueGroups();
-        cut.deleteTopics(groups);
-        groups.checkComplete();
+        return describe(topic);
     }
 
-    /** Waiting dead letters, and unrelayed or overdue records, are sent as soon as they are restored. Their routes depend on the subjects. */
-    private void restoreSubjects(TopicPart topic, GroupRestore groups) {
-        List<String> subjects = topics.config(topic).subjects();
-        groups.attempt(
-                "the subjects of topic " + topic.name(),
-                List.of(),
-                () -> client.topics().update(topic.name(), config -> config.subjects(subjects)));
-    }
-
-    /** Restores the records that were scheduled before a change of the topic's subjects. It refuses them once it has its subjects. */
-    private void restoreUnlisted(TopicPart topic, GroupRestore groups) throws IOException {
-        List<ScheduledRecord> records = scheduled(topic, unlistedIn(topic));
-        restoreScheduled(topic, records, groups);
-        if (records.stream().anyMatch(one -> one.deliverAt().isBefore(WallClock.now()))) {
-            Output.error(
-                    "topic " + topic.name()
-                            + " has overdue records of subjects that it no longer lists: read them from the topic, because bound queues may not get them");
+    /** Waits until all partitions answer. */
+    private MirroredTopic describe(SavedTopic topic) {
+        MirroredTopic described = client.mirrors().describe(topic.name());
+        for (int i = 0; i < DESCRIPTIONS_MAX && problem(described).isPresent(); i++) {
+            client.topics().offsets(topic.name(), Position.latest()); // waits for leaders
+            described = client.mirrors().describe(topic.name());
         }
-    }
-
-    private List<ScheduledRecord> scheduled(TopicPart topic, Predicate<ScheduledRecord> which) throws IOException {
-        return folder.readScheduled(choice.records(), topic.name()).stream()
-                .filter(which)
-                .toList();
-    }
-
-    private Predicate<ScheduledRecord> unlistedIn(TopicPart topic) {
-        List<SubjectFilter> listed = topics.config(topic).subjects().stream()
-                .map(SubjectFilter::parse)
-                .toList();
-        return one -> {
-            Subject subject = RecordSubjects.subject(one.record().headers());
-            return subject != null
-                    && !subject.toString().equals(topic.name())
-                    && listed.stream().noneMatch(filter -> filter.matches(subject));
-        };
-    }
-
-    /** A scheduled record may be older than a lowered limit. So the topic gets the largest message size if a record needs it. */
-    private void restoreScheduled(TopicPart topic, List<ScheduledRecord> records, GroupRestore groups) {
-        String name = choice.newName(topic.name());
-        WaitingRecords waiting = new WaitingRecords(client, name, records);
-        List<Long> ends = ends(choice.sourcesOf(topic).get(0).topic()); // a later backup has those that became due
-        groups.attempt("the scheduled records of topic " + name, List.of(), () -> {
-            try {
-                waiting.restore(ends);
-            } catch (HoldfastException e) {
-                if (e.reason() != ErrorReason.RECORD_TOO_LARGE) {
-                    throw e;
-                }
-                topics.allowLargestRecords(topic);
-                waiting.restore(ends);
-            }
+        problem(described).ifPresent(problem -> {
+            throw new UncheckedIOException(new IOException(
+                    "continue with --resume: a partition of topic " + topic.name() + " does not answer: " + problem));
         });
+        return described;
     }
 
-    private static List<Long> ends(TopicPart topic) {
-        return topic.partitions().stream().map(Range::end).toList();
+    private static Optional<String> problem(MirroredTopic topic) {
+        return topic.partitions().stream()
+                .map(MirroredTopic.Partition::problem)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+    }
+
+    /** A deleted group gets its dead letters, and is deleted again. It comes first and alone, because a work queue has only one group. */
+    private CopiedTopic beginPromotion(SavedTopic topic, CopyFailures failures) {
+        client.mirrors().beginPromotion(client.mirrors().describe(topic.name()).status(), 0);
+        MirroredTopic to = describe(topic);
+        List<BackupCut.Queue> live =
+                plan.groups(topic).stream().filter(one -> !one.deleted()).toList();
+        Set<String> present =
+                to.queueGroups().stream().map(one -> one.group().name()).collect(Collectors.toSet());
+        boolean areDone =
+                live.stream().anyMatch(one -> present.contains(one.group().name()));
+        for (BackupCut.Queue group : plan.groups(topic)) {
+            String name = group.group().name();
+            if (group.deleted() && (!areDone || present.contains(name))) {
+                new QueueCopy(client, new CopiedTopic(topic.described(cluster, List.of(group)), to)).run(failures);
+                if (!failures.concern(topic.name())) {
+                    client.queueGroups().delete(topic.name(), name);
+                }
+            }
+        }
+        return new CopiedTopic(topic.described(cluster, failures.concern(topic.name()) ? List.of() : live), to);
+    }
+
+    private List<CopyFailures.Failure> copyState(List<CopiedTopic> copies) throws IOException {
+        if (!choice.isWhole()) {
+            // A consumer group can be in use for other topics, or belong to another user. So a refusal only gets a
+            // warning.
+            new StateCopy(client, state, copies, StateCopy.Scope.TOPICS, Output::error)
+                    .run(Set.of(Part.OFFSETS))
+                    .all()
+                    .forEach(this::noteOffsets);
+            return new StateCopy(client, state, copies, StateCopy.Scope.TOPICS, Output::error)
+                    .run(EnumSet.complementOf(EnumSet.of(Part.OFFSETS)))
+                    .all();
+        }
+        StateCopy copy = new StateCopy(client, state, copies, StateCopy.Scope.CLUSTER, Output::error);
+        CopyFailures failures = copy.run(EnumSet.allOf(Part.class));
+        Snapshot backup = choice.sessions();
+        if (backup != null && !failures.concern(CopyFailures.NO_TOPIC)) {
+            printCount(Part.RETAINED, copy, backup.retained());
+            printCount(Part.SESSIONS, copy, backup.sessions());
+        }
+        return failures.all();
+    }
+
+    private void noteOffsets(CopyFailures.Failure failure) {
+        Output.error(choice.groups().consumerGroups().stream()
+                .filter(group -> failure.what().equals("consumer group " + group.name()))
+                .map(group -> RestorePlan.leftOut(group, failure.topic(), failure.reason()))
+                .findFirst()
+                .orElse("left out the " + failure.what() + ": " + failure.reason()));
+    }
+
+    private static void printCount(Part part, StateCopy copy, @Nullable ItemsPart saved) {
+        if (saved != null) {
+            long others = saved.count() - copy.written(part);
+            Output.line("restored " + copy.written(part) + " " + part
+                    + (others == 0 ? "" : "; " + others + " more are in the cluster already, or have expired"));
+        }
+    }
+
+    /** A topic waits for its own parts. It waits for all others if sessions can need its records, or if it sends some to exchanges. */
+    private boolean waitsFor(List<CopyFailures.Failure> failures, SavedTopic topic) {
+        boolean needsOthers = !topic.config().subjects().isEmpty()
+                || topic.name().equals(SubjectHomes.FALLBACK)
+                || choice.records().scheduled().containsKey(topic.part().name())
+                || plan.groups(topic).stream()
+                        .anyMatch(one -> one.group().config().deadLetterExchange() != null);
+        return failures.stream().anyMatch(one -> needsOthers || one.topic().equals(topic.name()));
+    }
+
+    private void promote(SavedTopic topic, MirroredTopic to) {
+        if (topic.config().stream() != null) {
+            client.backups().streams().removeSettled(to.status());
+            if (choice.isBetweenBackups(topic.part())) {
+                ExceededLimits.of(client, to.status()).ifPresent(limits -> limits.lift(client, topic.name(), false));
+            }
+        }
+        RestoredLimits.report(client, to);
+        client.mirrors().finishPromotion(to.status());
+    }
+
+    private static IOException incomplete(List<CopyFailures.Failure> failures, Set<String> readOnly) {
+        return new IOException("remove the causes, then continue with --resume. Everything else is restored, except: "
+                + failures.stream().map(one -> one.what() + ": " + one.reason()).collect(Collectors.joining("; "))
+                + (readOnly.isEmpty()
+                        ? ""
+                        : ". These topics are read-only until then, or until you run holdfast mirror promote --force: "
+                                + String.join(", ", readOnly)));
     }
 }

@@ -3,8 +3,11 @@ package io.holdfast.cli.backup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.cli.copy.Pages;
+import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.Topic;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
@@ -18,6 +21,13 @@ import java.util.List;
 /** The scheduled records of a topic in a backup, as messages of the API: see docs/formats/backup.md. */
 final class ScheduledFile {
     private ScheduledFile() {}
+
+    /** All scheduled records of a topic; none if it was deleted. */
+    static List<ScheduledRecord> list(HoldfastClient client, Topic topic) throws IOException {
+        List<ScheduledRecord> records = new ArrayList<>();
+        Deletions.skipping(() -> records.addAll(Pages.scheduled(client, topic).toList()));
+        return records;
+    }
 
     static byte[] encode(List<ScheduledRecord> records) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

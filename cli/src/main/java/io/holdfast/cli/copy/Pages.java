@@ -11,6 +11,7 @@ import io.holdfast.client.ExportedPage;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ScheduledPage;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.Topic;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectKeys;
 import io.holdfast.v1.RetainedMessage;
@@ -38,11 +39,13 @@ public final class Pages {
         return of(export, ExportedPage::nextPage, ExportedPage::items);
     }
 
-    public static Stream<ScheduledRecord> scheduled(HoldfastClient cluster, String topic) {
+    /** Without those of a later topic with the same name. */
+    public static Stream<ScheduledRecord> scheduled(HoldfastClient cluster, Topic topic) {
         return of(
-                token -> cluster.schedules().list(topic, token, SCHEDULED_RECORDS),
-                ScheduledPage::nextPage,
-                ScheduledPage::records);
+                        token -> cluster.schedules().list(topic.name(), token, SCHEDULED_RECORDS),
+                        ScheduledPage::nextPage,
+                        ScheduledPage::records)
+                .filter(one -> one.id().endsWith("-" + topic.id()));
     }
 
     private static <P, T> Stream<T> of(Function<String, P> read, Function<P, String> next, Function<P, List<T>> items) {

@@ -39,10 +39,10 @@ public final class Parallel {
         }
     }
 
-    /** Waits for a task, and throws its exception. */
-    public static void await(Future<?> task) throws IOException {
+    /** Returns the result of a task, or throws its exception. */
+    public static <T> T await(Future<T> task) throws IOException {
         try {
-            task.get();
+            return task.get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             if (cause instanceof IOException failure) {

@@ -10,12 +10,16 @@ import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a read-only topic the queue groups of its original, with their positions. */
 public final class QueueCopy {
+    private static final int POSITION_BYTES_MAX = 512 << 10;
+
     private final HoldfastClient client;
     private final CopiedTopic topic;
     private final MirroredTopic from;
@@ -83,9 +87,29 @@ public final class QueueCopy {
                     && (topic.isPromoting()
                             || (known != null
                                     && !isSame(position, known.positions().get(p))))) {
-                client.mirrors().copyPosition(to.status(), p, queue.group().name(), position);
+                write(p, queue.group().name(), position);
             }
         }
+    }
+
+    /** The parts of a large position follow one by one. These calls name no epoch, so only a promotion may make them. */
+    private void write(int partition, String group, BackupCut.QueuePosition position) {
+        List<byte[]> parts = Stream.concat(position.settled().stream(), position.deadLetters().stream())
+                .toList();
+        if (!topic.isPromoting()
+                || parts.stream().mapToLong(part -> part.length).sum() <= POSITION_BYTES_MAX) {
+            client.mirrors().copyPosition(to.status(), partition, group, position);
+            return;
+        }
+        client.mirrors()
+                .copyPosition(
+                        to.status(),
+                        partition,
+                        group,
+                        new BackupCut.QueuePosition(
+                                position.floor(), position.deadLetterState(), List.of(), List.of()));
+        parts.forEach(
+                part -> client.backups().cuts().restoreQueuePart(to.status().partition(partition), group, part));
     }
 
     public static boolean isSame(BackupCut.QueuePosition source, BackupCut.QueuePosition target) {

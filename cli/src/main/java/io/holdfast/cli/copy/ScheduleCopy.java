@@ -45,7 +45,7 @@ public final class ScheduleCopy {
         });
         Pages.match(
                 original.scheduled(topic.from()),
-                hasCopies ? Pages.scheduled(client, topic.name()) : Stream.empty(),
+                hasCopies ? Pages.scheduled(client, topic.to().status().topic()) : Stream.empty(),
                 ORDER,
                 (from, to) -> {
                     if (from != null && to != null && isSame(from.record(), to.record())) {

@@ -16,9 +16,11 @@ record MirrorExamination(Findings findings) {
             if (!problem.isEmpty()) {
                 findings.warning(
                         "mirror " + mirror.topic().name() + ": " + problem,
-                        mirror.role() == MirrorStatus.Role.PROMOTING
-                                ? "run holdfast mirror promote again"
-                                : "check that holdfast mirror run is running, and read its output");
+                        mirror.isFromBackup()
+                                ? "if no restore is running, run holdfast backup restore --resume"
+                                : mirror.role() == MirrorStatus.Role.PROMOTING
+                                        ? "run holdfast mirror promote again"
+                                        : "check that holdfast mirror run is running, and read its output");
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
+import io.holdfast.cli.copy.ExceededLimits;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.StateCopy;
 import io.holdfast.client.HoldfastClient;
@@ -51,21 +52,12 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
             }
             client.mirrors().beginPromotion(client.mirrors().describe(name).status(), offsets);
         }
-        ExceededLimits.of(client, topic).ifPresent(limits -> lift(name, limits));
+        ExceededLimits.of(client, topic).ifPresent(limits -> limits.lift(client, name, isPlan));
         if (!isPlan) {
             client.mirrors().finishPromotion(client.mirrors().describe(name).status());
         }
         Output.line((isPlan ? "would promote" : "promoted") + " topic " + name + "; each partition skips " + offsets
                 + " offsets. May be lost: " + loss(progress));
-    }
-
-    private void lift(String name, ExceededLimits limits) {
-        Output.line((isPlan ? "would remove" : "removing") + " limits of stream " + name
-                + ", which could delete waiting records. When its consumers have caught up, run: holdfast topic update "
-                + name + " " + String.join(" ", limits.options()));
-        if (!isPlan) {
-            client.mirrors().configureStream(client.mirrors().describe(name), limits.without());
-        }
     }
 
     private static String loss(MirrorStatus.@Nullable Progress progress) {

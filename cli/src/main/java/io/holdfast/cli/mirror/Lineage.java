@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.copy.BatchQueue;
 import io.holdfast.cli.copy.CopiedTopic;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
@@ -22,6 +23,7 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
         String former = from.status().source();
         return from.status().role() == MirrorStatus.Role.PROMOTED
                 && !former.isEmpty()
+                && !from.status().isFromBackup()
                 && !(isFollowing() && to.status().isReadOnly())
                 && (former.equals(to.identity()) || former.equals(to.status().source()));
     }

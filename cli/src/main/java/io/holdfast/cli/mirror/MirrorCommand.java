@@ -62,7 +62,9 @@ public final class MirrorCommand extends CommandGroup {
             })
     int status(@Mixin ConnectOptions connect, @Mixin Listing listing) {
         try (HoldfastClient client = connect.connect()) {
-            List<MirrorStatus> mirrors = client.mirrors().known();
+            List<MirrorStatus> mirrors = client.mirrors().known().stream()
+                    .filter(one -> one.isReadOnly() || !one.isFromBackup())
+                    .toList();
             listing.print(mirrors, StatusText::json, StatusText.table(), StatusText::cells);
             return mirrors.stream().allMatch(one -> StatusText.problem(one).isEmpty()) ? 0 : 1;
         }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.copy.BatchQueue;
 import io.holdfast.cli.mirror.MirrorSource.Chunk;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;

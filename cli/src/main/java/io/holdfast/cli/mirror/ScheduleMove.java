@@ -10,6 +10,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ record ScheduleMove(HoldfastClient target, HoldfastClient source) {
                 continue;
             }
             if (copied == null || names.contains(name)) {
-                move(name, copied == null);
+                move(topic.topic(), copied == null);
             } else if (!source.schedules().list(name, "", 1).records().isEmpty()) {
                 Output.error(
                         "topic " + name
@@ -47,7 +48,8 @@ record ScheduleMove(HoldfastClient target, HoldfastClient source) {
         }
     }
 
-    private void move(String topic, boolean publishes) {
+    private void move(Topic original, boolean publishes) {
+        String topic = original.name();
         AtomicLong moved = new AtomicLong();
         CallBuffer<ScheduledRecord> calls = new CallBuffer<>(ScheduleCopy.RECORDS_PER_CALL, some -> {
             if (publishes) {
@@ -63,7 +65,7 @@ record ScheduleMove(HoldfastClient target, HoldfastClient source) {
             ScheduleCopy.cancel(source, topic, some);
             moved.addAndGet(some.size());
         });
-        Pages.scheduled(source, topic).forEach(one -> calls.add(one, ScheduleCopy.bytes(one)));
+        Pages.scheduled(source, original).forEach(one -> calls.add(one, ScheduleCopy.bytes(one)));
         calls.flush();
         if (moved.get() > 0) {
             Output.line("moved " + moved + " scheduled records of topic " + topic);

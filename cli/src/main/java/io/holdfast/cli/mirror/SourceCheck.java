@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.copy.Fingerprint;
 import io.holdfast.cli.mirror.MirrorSource.Chunk;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.RestoredBatch;

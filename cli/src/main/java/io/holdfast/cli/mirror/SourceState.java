@@ -93,8 +93,7 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
 
     @Override
     public Stream<ScheduledRecord> scheduled(MirroredTopic topic) {
-        String ofThisTopic = "-" + topic.status().topic().id();
-        return Pages.scheduled(cluster(), topic.name()).filter(one -> one.id().endsWith(ofThisTopic));
+        return Pages.scheduled(cluster(), topic.status().topic());
     }
 
     @Override

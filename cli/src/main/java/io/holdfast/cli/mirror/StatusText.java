@@ -18,6 +18,9 @@ public final class StatusText {
     /** What an operator must look at; empty if nothing. */
     public static String problem(MirrorStatus status) {
         MirrorStatus.Progress progress = status.progress();
+        if (status.isFromBackup()) {
+            return status.isReadOnly() ? "its restore has not finished" : "";
+        }
         if (status.role() == MirrorStatus.Role.PROMOTING) {
             return "its promotion has not finished";
         }

@@ -37,7 +37,7 @@ final class TopicChoice {
                 && !patterns.contains(SubjectHomes.FALLBACK)
                 && target.mirrors().list().stream()
                         .anyMatch(one -> one.topic().name().equals(SubjectHomes.FALLBACK)
-                                && one.role() == MirrorStatus.Role.NONE)) {
+                                && (one.role() == MirrorStatus.Role.NONE || one.isFromBackup()))) {
             exceptions = Stream.concat(exceptions.stream(), Stream.of(SubjectHomes.FALLBACK))
                     .toList();
             Output.error(

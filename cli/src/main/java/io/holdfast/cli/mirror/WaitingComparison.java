@@ -24,8 +24,8 @@ record WaitingComparison(HoldfastClient source, HoldfastClient target, Mismatche
     /** After its promotion, the target delivers those that are due, and takes new ones. */
     void compareScheduled(TopicComparison topic) {
         Pages.match(
-                Pages.scheduled(source, topic.from().name()),
-                Pages.scheduled(target, topic.from().name()),
+                Pages.scheduled(source, topic.from().status().topic()),
+                Pages.scheduled(target, topic.to().status().topic()),
                 Comparator.comparing(one -> ScheduleId.parse(one.id())),
                 (there, here) -> {
                     ScheduledRecord either = Objects.requireNonNull(there != null ? there : here);

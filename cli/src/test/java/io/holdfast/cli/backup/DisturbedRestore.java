@@ -22,10 +22,9 @@ public final class DisturbedRestore {
             }
             return method.invoke(files, arguments);
         }));
-        RestoreRun run =
-                new RestoreRun(client, backups, RestoreChoice.of(backups.list().get(0)));
-        run.plan();
+        RestorePlan plan =
+                RestorePlan.of(client, backups, RestoreChoice.of(backups.list().get(0)), false);
         isPlanned.set(true);
-        run.run();
+        new RestoreRun(client, plan).run();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
+import io.holdfast.cli.copy.CallBuffer;
 import io.holdfast.client.ExportedPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,12 +47,12 @@ class ItemFileTest {
 
         List<List<byte[]>> calls = new ArrayList<>();
         file().check(part);
-        long restored = file().restore(part, items -> {
-            calls.add(items);
-            return items.size();
-        });
+        CallBuffer<byte[]> buffer = new CallBuffer<>(1000, calls::add);
+        try (Stream<byte[]> items = file().read(part)) {
+            items.forEach(item -> buffer.add(item, item.length));
+        }
+        buffer.flush();
 
-        assertThat(restored).isEqualTo(1004);
         assertThat(calls).map(List::size).containsExactly(1000, 1, 1, 1, 1);
         List<byte[]> all = calls.stream().flatMap(List::stream).toList();
         assertThat(all.subList(0, 1001)).containsExactlyElementsOf(small);

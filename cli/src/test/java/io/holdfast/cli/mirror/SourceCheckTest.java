@@ -2,6 +2,8 @@ package io.holdfast.cli.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.copy.BatchQueueTest;
+import io.holdfast.cli.copy.Fingerprint;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.TopicPartition;
 import java.time.Duration;

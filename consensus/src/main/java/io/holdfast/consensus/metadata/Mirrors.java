@@ -9,17 +9,30 @@ import org.jspecify.annotations.Nullable;
 
 /** What the role of a topic in a mirror permits. See docs/design/backups.md. */
 public final class Mirrors {
+    /** How the source of a topic begins that a restore has created. */
+    private static final String BACKUP = "backup:";
+
     private Mirrors() {}
+
+    public static boolean isBackup(String source) {
+        return source.startsWith(BACKUP);
+    }
+
+    /** Whether the topic is read-only until its restore ends. */
+    public static boolean isRestoring(@Nullable TopicRow topic) {
+        return topic != null && isReadOnly(topic) && isBackup(topic.getMirror().getSource());
+    }
 
     public static boolean isReadOnly(@Nullable TopicRow topic) {
         return topic != null && topic.hasMirror() && topic.getMirror().getRole() != MirrorRole.MIRROR_ROLE_PROMOTED;
     }
 
-    /** Whether the topic is read-only, and has a source. */
+    /** Whether the topic is read-only, and has a cluster as its source. */
     public static boolean follows(@Nullable TopicRow topic) {
         return topic != null
                 && isReadOnly(topic)
-                && !topic.getMirror().getSource().isEmpty();
+                && !topic.getMirror().getSource().isEmpty()
+                && !isRestoring(topic);
     }
 
     /** Whether the source decides the group's position. Such a group delivers, pushes and expires nothing. */
@@ -30,13 +43,16 @@ public final class Mirrors {
                 && topic.getMirror().getQueueGroupsList().contains(group.getName());
     }
 
-    /** Whether the topic is a copy, and the promotion of some topic has begun and not ended. */
+    /** Whether the topic is a copy, and another copy from the same cluster or backup is being promoted. */
     public static boolean awaitsPromotions(MetadataImage image, long topicId) {
         TopicRow topic = image.topic(topicId);
-        return topic != null
-                && topic.hasMirror()
+        String source = topic == null ? "" : topic.getMirror().getSource();
+        String cluster = source.substring(0, source.lastIndexOf('/') + 1);
+        return !cluster.isEmpty()
                 && image.topics().values().stream()
-                        .anyMatch(other -> other.getMirror().getRole() == MirrorRole.MIRROR_ROLE_PROMOTING);
+                        .map(TopicRow::getMirror)
+                        .anyMatch(other -> other.getRole() == MirrorRole.MIRROR_ROLE_PROMOTING
+                                && other.getSource().startsWith(cluster));
     }
 
     /** @throws Refusal TOPIC_READ_ONLY */

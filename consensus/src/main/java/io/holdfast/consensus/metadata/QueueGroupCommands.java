@@ -146,6 +146,7 @@ final class QueueGroupCommands {
     private boolean endsItsTopic(GroupRow group) {
         TopicRow topic = image.topic(group.getTopic());
         return topic != null
+                && !Mirrors.isRestoring(topic)
                 && (topic.getEntry().getDeleted() || (topic.getConfig().getEphemeral() && !Mirrors.isReadOnly(topic)))
                 && groups.of(group.getTopic()).size() == 1;
     }

@@ -52,9 +52,12 @@ public final class StreamGroups {
 
     /** Whether the topic is a stream that removes the records which its groups have finished. A mirror leaves that to its source. */
     public static boolean deletesSettled(TopicRow topic) {
-        return !Mirrors.isReadOnly(topic)
-                && (isWorkQueue(topic)
-                        || topic.getConfig().getStream().getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST);
+        return !Mirrors.isReadOnly(topic) && hasSettledRetention(topic);
+    }
+
+    public static boolean hasSettledRetention(TopicRow topic) {
+        return isWorkQueue(topic)
+                || topic.getConfig().getStream().getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST;
     }
 
     public static boolean isWorkQueue(@Nullable TopicRow topic) {

@@ -110,11 +110,15 @@ public final class LogCommands {
         replica.writes().proposeQuietly(entry -> entry.setTrim(TrimCommand.getDefaultInstance()));
     }
 
-    /** Completes with the end offset of the log, whether or not the copy had an effect. */
-    public CompletableFuture<Long> copy(MirrorCopy copy, List<RestoredBatches.Placed> batches) {
+    /**
+     * Completes with the end offset of the log, whether or not the copy had an effect.
+     *
+     * @param liveFromMs live subscribers get the batches that were appended from this time on
+     */
+    public CompletableFuture<Long> copy(MirrorCopy copy, List<RestoredBatches.Placed> batches, long liveFromMs) {
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
-                        .propose(RestoredBatches.entry(replica.writes().encoder(), copy, batches, replica.nowMs())))
+                        .propose(RestoredBatches.entry(replica.writes().encoder(), copy, batches, liveFromMs)))
                 .thenApply(PartitionReply::getHighWatermark);
     }
 

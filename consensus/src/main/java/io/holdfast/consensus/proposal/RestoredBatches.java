@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The Raft entry that restores batches of a backup or a mirror into a log. */
 public final class RestoredBatches {
-    private static final long LIVE_AGE_MS_MAX = 60_000;
 
     private RestoredBatches() {}
 
@@ -43,12 +42,11 @@ public final class RestoredBatches {
         return encoder.encode(PartitionCommand.newBuilder().setNowMs(appendMs), append, payload);
     }
 
-    /** The entry for the batches of a mirror. Live subscribers get only recent ones. */
-    public static NewEntry entry(EntryEncoder encoder, MirrorCopy copy, List<Placed> batches, long nowMs) {
+    /** The entry for the batches of a mirror. Live subscribers get those from this append time on. */
+    public static NewEntry entry(EntryEncoder encoder, MirrorCopy copy, List<Placed> batches, long liveFromMs) {
         AppendCommand.Builder append = AppendCommand.newBuilder().setMirror(copy);
         ByteBuffer payload = addBatches(append, copy.getFromOffset(), 0, batches, true);
-        append.getBatchesBuilderList()
-                .forEach(batch -> batch.setSkipLive(nowMs - batch.getAppendMs() > LIVE_AGE_MS_MAX));
+        append.getBatchesBuilderList().forEach(batch -> batch.setSkipLive(batch.getAppendMs() < liveFromMs));
         return encoder.encode(PartitionCommand.newBuilder(), append, payload);
     }
 

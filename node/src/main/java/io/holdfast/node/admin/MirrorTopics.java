@@ -3,6 +3,7 @@ package io.holdfast.node.admin;
 import com.google.common.base.Ascii;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.Mirrors;
@@ -56,6 +57,9 @@ public final class MirrorTopics {
                     "delete queue groups of the source: their names exceed " + QUEUE_GROUP_BYTES_MAX + " bytes");
         }
         MetadataImage image = node.state().image();
+        if (Mirrors.isBackup(request.getSource())) {
+            FeatureLevel.require(image, FeatureLevel.FOURTH, "a restore");
+        }
         TopicRow present = request.getEpoch() == 0 ? null : image.topic(request.getTopic());
         FollowSourceCommand.Builder follow = FollowSourceCommand.newBuilder()
                 .setEpoch(request.getEpoch())

@@ -1,6 +1,7 @@
 package io.holdfast.node.backup;
 
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.internal.v1.MirrorNodeServiceGrpc;
 import io.holdfast.node.admin.MirrorTopics;
 import io.holdfast.node.consumer.MirroredOffsets;
@@ -14,6 +15,7 @@ import io.holdfast.v1.FollowSourceResponse;
 import io.holdfast.v1.MirrorServiceGrpc;
 import io.holdfast.v1.ReportMirrorsResponse;
 import java.util.List;
+import java.util.function.Function;
 
 /** Adds the services of mirrors. */
 public final class MirrorServices {
@@ -47,18 +49,30 @@ public final class MirrorServices {
                                         .build())))
                 .unary(MirrorServiceGrpc.getSetMirrorRoleMethod(), current(writes::setRole))
                 .unary(MirrorServiceGrpc.getDiscardDivergedMethod(), current(writes::discard))
-                .unary(MirrorServiceGrpc.getCopyBatchesMethod(), unaudited("CopyBatches", writes::copyBatches))
+                .unary(
+                        MirrorServiceGrpc.getCopyBatchesMethod(),
+                        unaudited(
+                                "CopyBatches",
+                                one -> one.getBatches().getPartition().getTopic(),
+                                writes::copyBatches))
                 .unary(
                         MirrorServiceGrpc.getCopyQueuePositionMethod(),
-                        unaudited("CopyQueuePosition", current(writes::copyPosition)))
+                        unaudited(
+                                "CopyQueuePosition",
+                                one -> one.getPartition().getTopic(),
+                                current(writes::copyPosition)))
                 .unary(
                         MirrorServiceGrpc.getCopyScheduledMethod(),
-                        unaudited("CopyScheduled", current(writes::copyScheduled)))
-                .unary(MirrorServiceGrpc.getCopyOffsetsMethod(), unaudited("CopyOffsets", current(offsets::copy)))
+                        unaudited(
+                                "CopyScheduled", one -> one.getPartition().getTopic(), current(writes::copyScheduled)))
+                .unary(
+                        MirrorServiceGrpc.getCopyOffsetsMethod(),
+                        unaudited("CopyOffsets", one -> one.getTopic(), current(offsets::copy)))
                 .unary(
                         MirrorServiceGrpc.getReportMirrorsMethod(),
                         unaudited(
                                 "ReportMirrors",
+                                one -> "",
                                 (context, request) -> topics.report(context, request)
                                         .thenApply(ok -> ReportMirrorsResponse.newBuilder()
                                                 .setHeader(node.headers().header())
@@ -79,10 +93,12 @@ public final class MirrorServices {
                         node.executor());
     }
 
-    /** These calls would fill the audit log. */
-    private <Q, R> Operation<Q, R> unaudited(String call, Operation<Q, R> operation) {
+    /** These calls of a mirror would fill the audit log. Those of a restore need no permission on the cluster. */
+    private <Q, R> Operation<Q, R> unaudited(String call, Function<Q, String> topic, Operation<Q, R> operation) {
         return (context, request) -> {
-            node.access().checkQuietly(context, call, List.of(Need.cluster(Action.ACTION_ALTER)));
+            if (!Mirrors.isRestoring(node.state().image().topic(topic.apply(request)))) {
+                node.access().checkQuietly(context, call, List.of(Need.cluster(Action.ACTION_ALTER)));
+            }
             return operation.run(context, request);
         };
     }

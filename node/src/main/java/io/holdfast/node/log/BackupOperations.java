@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
@@ -45,6 +46,9 @@ public final class BackupOperations {
     private static final long OFFSET_MAX = 1L << 62;
     /** The clock of the backed-up cluster may have been ahead of this one's. */
     private static final long CLOCKS_APART_MS = 60_000;
+
+    /** Live subscribers get only the recent records of a mirror, and none of a restore. */
+    private static final long LIVE_AGE_MS_MAX = 60_000;
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
@@ -110,7 +114,10 @@ public final class BackupOperations {
                 .setNextOffset(request.getNextOffset())
                 .setStartOffset(holders.deletableUntil(replica, Cause.SOURCE, request.getStartOffset()))
                 .build();
-        return limited(() -> counted(group, batches, replica.commands().copy(copy, batches)));
+        long liveFromMs = Mirrors.isRestoring(node.state().image().topic(group.topicId()))
+                ? Long.MAX_VALUE
+                : replica.nowMs() - LIVE_AGE_MS_MAX;
+        return limited(() -> counted(group, batches, replica.commands().copy(copy, batches, liveFromMs)));
     }
 
     /** For a mirror whose partition this node leads. Neither its limits nor its subjects apply. */

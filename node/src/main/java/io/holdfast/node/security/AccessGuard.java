@@ -3,6 +3,7 @@ package io.holdfast.node.security;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiRegistry;
@@ -36,7 +37,7 @@ public final class AccessGuard {
             RouteServiceGrpc.getWatchRoutesMethod(),
             SubjectServiceGrpc.getSubscribeMethod());
 
-    private final AccessTable table = new AccessTable();
+    private final AccessTable table;
     private final AccessControl access;
     private final UserRates rates;
     private final OpenCallRegistry open;
@@ -46,6 +47,7 @@ public final class AccessGuard {
     /** @param timer its tasks only pass their work to the executor */
     public AccessGuard(AccessControl access, ClusterState state, Executor executor, ScheduledExecutorService timer) {
 
+        this.table = new AccessTable(topic -> Mirrors.isRestoring(state.image().topic(topic)));
         this.access = access;
         this.rates = new UserRates(
                 new UserThrottles(state),

@@ -9,6 +9,7 @@ import static io.holdfast.v1.Action.ACTION_OPERATE;
 import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
 import io.grpc.MethodDescriptor;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.DeadLetterTopics;
@@ -25,6 +26,7 @@ import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.ExchangeServiceGrpc;
 import io.holdfast.v1.ExplainRecordRequest;
+import io.holdfast.v1.FollowSourceRequest;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.MetricServiceGrpc;
@@ -36,7 +38,6 @@ import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadStreamRequest;
 import io.holdfast.v1.ReceiveRequest;
 import io.holdfast.v1.RecoveryServiceGrpc;
-import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RestoreProgressRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
@@ -49,16 +50,19 @@ import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SnapshotServiceGrpc;
 import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.TopicDefinition;
 import io.holdfast.v1.TopicEntry;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.TransactionServiceGrpc;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The permissions that each call of the API needs. A service is only available if all its calls are in the table. */
@@ -75,7 +79,11 @@ final class AccessTable {
 
     private final Map<String, Rule<?>> rules = new HashMap<>();
 
-    AccessTable() {
+    private final Predicate<String> isRestoring;
+
+    /** @param isRestoring whether the topic with a name is read-only until its restore ends */
+    AccessTable(Predicate<String> isRestoring) {
+        this.isRestoring = isRestoring;
         put(TopicServiceGrpc.getCreateTopicMethod(), one -> naming(ACTION_CREATE, one.getName(), one.getEntry()));
         put(TopicServiceGrpc.getGetTopicMethod(), topic(ACTION_DESCRIBE, one -> one.getName()));
         put(TopicServiceGrpc.getListTopicsMethod(), showsOnlyWhatTheCallerMaySee());
@@ -253,7 +261,7 @@ final class AccessTable {
         put(
                 StreamServiceGrpc.getCopyGapsMethod(),
                 one -> List.of(
-                        one.getMirrorEpoch() == 0
+                        one.getMirrorEpoch() == 0 || isRestoring.test(one.getTopic())
                                 ? Need.topic(ACTION_DELETE, one.getTopic())
                                 : Need.cluster(ACTION_ALTER)));
         put(StreamServiceGrpc.getPurgeStreamMethod(), topic(ACTION_DELETE, one -> one.getTopic()));
@@ -272,20 +280,44 @@ final class AccessTable {
         put(BackupCutServiceGrpc.getRestoreProgressMethod(), AccessTable::restoring);
         put(
                 BackupServiceGrpc.getRestoreBatchesMethod(),
-                AccessTable.<RestoreBatchesRequest>topic(
-                                ACTION_ALTER, one -> one.getPartition().getTopic())
-                        .and(topic(ACTION_PUBLISH, one -> one.getPartition().getTopic())));
+                one -> filling(one.getPartition().getTopic()));
 
-        put(MirrorServiceGrpc.getDescribeMirrorMethod(), wholeBackup());
+        put(
+                MirrorServiceGrpc.getDescribeMirrorMethod(),
+                copying(one -> one.getTopic(), wholeBackup(), topic(ACTION_ALTER, one -> one.getTopic())));
         put(MirrorServiceGrpc.getExportOffsetsMethod(), wholeBackup());
-        put(MirrorServiceGrpc.getFollowSourceMethod(), cluster(ACTION_ALTER));
-        put(MirrorServiceGrpc.getSetMirrorRoleMethod(), cluster(ACTION_ALTER));
+        put(MirrorServiceGrpc.getFollowSourceMethod(), this::following);
+        put(
+                MirrorServiceGrpc.getSetMirrorRoleMethod(),
+                copying(one -> one.getTopic(), cluster(ACTION_ALTER), topic(ACTION_ALTER, one -> one.getTopic())));
         put(MirrorServiceGrpc.getDiscardDivergedMethod(), cluster(ACTION_ALTER));
-        // MirrorServices also checks ALTER for these.
-        put(MirrorServiceGrpc.getCopyScheduledMethod(), cluster(ACTION_DESCRIBE));
-        put(MirrorServiceGrpc.getCopyBatchesMethod(), cluster(ACTION_DESCRIBE));
-        put(MirrorServiceGrpc.getCopyQueuePositionMethod(), cluster(ACTION_DESCRIBE));
-        put(MirrorServiceGrpc.getCopyOffsetsMethod(), cluster(ACTION_DESCRIBE));
+        // For a mirror, MirrorServices also checks ALTER for these five.
+        put(
+                MirrorServiceGrpc.getCopyBatchesMethod(),
+                copying(
+                        one -> one.getBatches().getPartition().getTopic(),
+                        cluster(ACTION_DESCRIBE),
+                        one -> filling(one.getBatches().getPartition().getTopic())));
+        put(
+                MirrorServiceGrpc.getCopyScheduledMethod(),
+                copying(
+                        one -> one.getPartition().getTopic(),
+                        cluster(ACTION_DESCRIBE),
+                        one -> filling(one.getPartition().getTopic())));
+        put(
+                MirrorServiceGrpc.getCopyQueuePositionMethod(),
+                copying(
+                        one -> one.getPartition().getTopic(),
+                        cluster(ACTION_DESCRIBE),
+                        one -> moving(ACTION_ALTER, one.getPartition().getTopic(), one.getGroup())));
+        put(
+                MirrorServiceGrpc.getCopyOffsetsMethod(),
+                copying(
+                        one -> one.getTopic(),
+                        cluster(ACTION_DESCRIBE),
+                        one -> both(
+                                moving(ACTION_ALTER, one.getTopic(), one.getGroup()),
+                                List.of(Need.group(ACTION_CREATE, one.getGroup())))));
         put(MirrorServiceGrpc.getReportMirrorsMethod(), cluster(ACTION_DESCRIBE));
 
         put(ClusterServiceGrpc.getDescribeClusterMethod(), cluster(ACTION_DESCRIBE));
@@ -373,19 +405,41 @@ final class AccessTable {
                 Need.cluster(ACTION_DESCRIBE), Need.topic(ACTION_CONSUME, "*"), Need.group(ACTION_DESCRIBE, "*"));
     }
 
-    private static List<Need> restoring(RestoreProgressRequest request) {
-        String topic = request.getPartition().getTopic();
-        String group = request.getQueueGroup().isEmpty() ? request.getConsumerGroup() : request.getQueueGroup();
-        List<Need> claiming = request.getFormerSubjectsMap().keySet().stream()
+    /** A restore uses the calls of a mirror, with permissions on its topics and groups instead of the cluster. */
+    private <Q> Rule<Q> copying(Function<Q, String> topic, Rule<Q> ofMirror, Rule<Q> ofRestore) {
+        return request -> (isRestoring.test(topic.apply(request)) ? ofRestore : ofMirror).needs(request);
+    }
+
+    private List<Need> following(FollowSourceRequest request) {
+        String topic = request.getTopic();
+        if (!Mirrors.isBackup(request.getSource()) || (request.getEpoch() != 0 && !isRestoring.test(topic))) {
+            return List.of(Need.cluster(ACTION_ALTER));
+        }
+        TopicDefinition definition = request.getDefinition();
+        return both(
+                both(naming(ACTION_CREATE, topic, definition.getEntry()), List.of(Need.topic(ACTION_ALTER, topic))),
+                claiming(definition.getConfig().getSubjectsList()));
+    }
+
+    private static List<Need> filling(String topic) {
+        return List.of(Need.topic(ACTION_ALTER, topic), Need.topic(ACTION_PUBLISH, topic));
+    }
+
+    private static List<Need> claiming(Collection<String> filters) {
+        return filters.stream()
                 .map(filter ->
                         Need.subject(ACTION_CREATE, SubjectNames.filter(filter).toString()))
                 .toList();
+    }
+
+    private static List<Need> restoring(RestoreProgressRequest request) {
+        String topic = request.getPartition().getTopic();
+        String group = request.getQueueGroup().isEmpty() ? request.getConsumerGroup() : request.getQueueGroup();
+        List<Need> claiming = claiming(request.getFormerSubjectsMap().keySet());
         if (!request.getRelayState().isEmpty()) { // it can name any subject and any binding
             claiming = both(claiming, List.of(Need.cluster(ACTION_ALTER)));
         }
-        return group.isEmpty()
-                ? both(List.of(Need.topic(ACTION_ALTER, topic), Need.topic(ACTION_PUBLISH, topic)), claiming)
-                : moving(ACTION_ALTER, topic, group);
+        return group.isEmpty() ? both(filling(topic), claiming) : moving(ACTION_ALTER, topic, group);
     }
 
     /** Dead letters are records of a topic of their own, whose permissions apply. */

@@ -3,6 +3,8 @@ package io.holdfast.node.security;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.holdfast.v1.BackupCutServiceGrpc;
+import io.holdfast.v1.CopyBatchesRequest;
+import io.holdfast.v1.CopyScheduledRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.ListDeadLettersResponse;
@@ -66,7 +68,9 @@ final class RecordTraffic {
                 || request instanceof PublishBatchesRequest
                 || request instanceof PublishToExchangeRequest
                 || request instanceof RestoreRetainedRequest
-                || request instanceof RestoreBatchesRequest;
+                || request instanceof RestoreBatchesRequest
+                || request instanceof CopyBatchesRequest
+                || request instanceof CopyScheduledRequest;
         return hasRecords ? ((MessageLite) request).getSerializedSize() : 0;
     }
 

@@ -26,6 +26,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -78,18 +79,33 @@ final class StreamLeader {
     private CompletableFuture<Void> sweep(long end) {
         SettledSweep current = sweep == null ? new SettledSweep(replica) : sweep;
         sweep = null;
+        return sweep(current, end, StreamGroups::deletesSettled).thenRun(() -> sweep = current);
+    }
+
+    /** A backup can have records that were settled just before its cut. They must not count for the limits, which remove the oldest ones. */
+    CompletableFuture<Void> sweepRestored() {
+        long end = replica.highWatermark();
+        return resources
+                .metadata
+                .refreshed()
+                .thenComposeAsync(
+                        ok -> sweep(new SettledSweep(replica), end, StreamGroups::hasSettledRetention),
+                        node.executor());
+    }
+
+    private CompletableFuture<Void> sweep(SettledSweep current, long end, Predicate<TopicRow> applies) {
         current.update(
                 List.copyOf(node.state().image().groupsUsing(replica.group().group())), end);
         // Asked after the groups, because a later snapshot cannot need what they had finished.
         current.stopAt(resources.holders.deletableUntil(replica, Cause.STREAM_SETTLED, end));
-        return removeSettled(current).thenRun(() -> sweep = current);
+        return removeSettled(current, applies);
     }
 
-    private CompletableFuture<Void> removeSettled(SettledSweep current) {
-        return current.isDone() || !StreamGroups.deletesSettled(topic())
+    private CompletableFuture<Void> removeSettled(SettledSweep current, Predicate<TopicRow> applies) {
+        return current.isDone() || !applies.test(topic())
                 ? DONE
                 : remove(current.next(StreamGroups.isWorkQueue(topic())))
-                        .thenComposeAsync(count -> removeSettled(current), node.executor());
+                        .thenComposeAsync(count -> removeSettled(current, applies), node.executor());
     }
 
     private CompletableFuture<Void> enforce(long timeMs) {

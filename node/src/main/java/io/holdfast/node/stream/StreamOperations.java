@@ -193,12 +193,14 @@ final class StreamOperations {
                 context, StreamReads.partitionOf(topic), StreamServiceGrpc.getCopyGapsMethod(), request, replica -> {
                     boolean isComplete =
                             replica.highWatermark() >= request.getGaps().getEndOffset();
-                    return leaders.of(replica)
-                            .purge(StreamFilter.ALL, isComplete ? gaps : List.of())
-                            .thenApply(ok -> CopyGapsResponse.newBuilder()
-                                    .setHeader(node.headers().header())
-                                    .setApplied(isComplete)
-                                    .build());
+                    StreamLeader leader = leaders.of(replica);
+                    CompletableFuture<?> removed = request.getSettled()
+                            ? leader.sweepRestored()
+                            : leader.purge(StreamFilter.ALL, isComplete ? gaps : List.of());
+                    return removed.thenApply(ok -> CopyGapsResponse.newBuilder()
+                            .setHeader(node.headers().header())
+                            .setApplied(isComplete)
+                            .build());
                 });
     }
 

@@ -29,7 +29,7 @@ import io.holdfast.v1.UpdateTopicRequest;
 import org.junit.jupiter.api.Test;
 
 class AccessTableTest {
-    private final AccessTable table = new AccessTable();
+    private final AccessTable table = new AccessTable(topic -> false);
 
     @Test
     void shouldRefuseToServeACallThatIsNotInTheTable() {

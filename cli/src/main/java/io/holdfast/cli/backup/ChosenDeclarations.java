@@ -9,30 +9,21 @@ import io.holdfast.cli.declare.Declarations.Name;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.Exchange;
-import io.holdfast.client.ExchangeAdmin;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueDeclaration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/**
- * Restores namespaces, exchanges, declared queues and bindings. A queue takes over its restored topic and group. Bindings come last, so no
- * new message reaches a topic before its old ones.
- */
-final class DeclarationRestore {
+/** The namespaces, exchanges, declared queues and bindings that a restore takes from a backup. */
+final class ChosenDeclarations {
     private final Declarations chosen = Declarations.none();
-    private final Map<Name, Place> places = new LinkedHashMap<>();
+
     private final List<String> notes = new ArrayList<>();
 
-    private record Place(QueueDeclaration queue, String topic, boolean ownsTopic) {}
-
-    private DeclarationRestore() {}
+    private ChosenDeclarations() {}
 
     /** With single topics come their queues, the bindings to these queues, and the sources of these bindings. */
-    static DeclarationRestore of(RestoreChoice choice) {
-        DeclarationRestore restore = new DeclarationRestore();
+    static ChosenDeclarations of(RestoreChoice choice) {
+        ChosenDeclarations restore = new ChosenDeclarations();
         Declarations saved = savedIn(choice.groups());
         if (choice.isWhole()) {
             restore.chosen.namespaces().addAll(saved.namespaces());
@@ -41,7 +32,7 @@ final class DeclarationRestore {
         choice.groups().queueGroups().forEach(group -> restore.choose(group, choice, saved));
         for (Binding binding : saved.bindings()) {
             if (binding.destinationType() == DestinationType.QUEUE
-                    ? restore.places.containsKey(Name.destination(binding))
+                    ? restore.chosen.queues().containsKey(Name.destination(binding))
                     : choice.isWhole()) {
                 restore.chosen.add(binding);
                 Exchange source = saved.exchanges().get(Name.source(binding));
@@ -71,7 +62,7 @@ final class DeclarationRestore {
         }
         if (topic.equals(group.topic())) {
             chosen.add(queue);
-            places.put(Name.of(queue), new Place(queue, topic, part.ownsTopic()));
+
         } else {
             notes.add("topic " + topic + " is no declared queue, and has no dead-letter exchange, because it has a new"
                     + " name. Clients of AMQP read it as the queue " + topic + "::" + group.name());
@@ -92,27 +83,7 @@ final class DeclarationRestore {
                         + chosen.bindings().size() + " bindings");
     }
 
-    /** @param progress has restored the queue groups, and gets the refusals */
-    void run(HoldfastClient client, GroupRestore progress) {
-        ExchangeAdmin cluster = client.exchanges();
-        chosen.namespaces().stream()
-                .filter(name -> !name.equals(ExchangeAdmin.DEFAULT_NAMESPACE))
-                .forEach(
-                        name -> progress.attempt("namespace " + name, List.of(), () -> cluster.declareNamespace(name)));
-        chosen.exchanges()
-                .forEach((name, exchange) ->
-                        progress.attempt("exchange " + name, List.of(), () -> cluster.declare(exchange)));
-        places.forEach((name, place) -> {
-            // Without its group, the queue would get a new one, which delivers settled messages again.
-            if (!progress.isIncomplete(place.topic())) {
-                progress.attempt(
-                        "queue " + name,
-                        List.of(),
-                        () -> client.backups().restoreQueue(place.queue(), place.ownsTopic()));
-            }
-        });
-        for (Binding binding : chosen.bindings()) {
-            progress.attempt("the binding of " + Declarations.text(binding), List.of(), () -> cluster.bind(binding));
-        }
+    Declarations all() {
+        return chosen;
     }
 }

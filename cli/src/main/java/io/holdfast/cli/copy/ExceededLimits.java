@@ -1,5 +1,6 @@
-package io.holdfast.cli.mirror;
+package io.holdfast.cli.copy;
 
+import io.holdfast.cli.Output;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.SettledRetention;
@@ -10,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The limits that the mirror of a stream may exceed, because it still has jobs that were finished at its source. They would remove the
+ * The limits that the copy of a stream may exceed, because it still has jobs that were finished in its original. They would remove the
  * oldest jobs, which are those that wait.
  *
  * @param without the settings of the stream without these limits
  * @param options of {@code holdfast topic update} that set them again
  */
-record ExceededLimits(StreamConfig without, List<String> options) {
-    static Optional<ExceededLimits> of(HoldfastClient client, MirrorStatus mirror) {
+public record ExceededLimits(StreamConfig without, List<String> options) {
+    public static Optional<ExceededLimits> of(HoldfastClient client, MirrorStatus mirror) {
         StreamConfig stream = mirror.topic().config().stream();
         if (stream == null
                 || stream.settled() == SettledRetention.KEEP
@@ -42,6 +43,16 @@ record ExceededLimits(StreamConfig without, List<String> options) {
             options.add("--retain-per-subject " + stream.subjectRecordsMax());
         }
         return options.isEmpty() ? Optional.empty() : Optional.of(new ExceededLimits(without.build(), options));
+    }
+
+    /** Call it during a promotion. Says how to set the limits again. */
+    public void lift(HoldfastClient client, String stream, boolean isPlan) {
+        Output.line((isPlan ? "would remove" : "removing") + " limits of stream " + stream
+                + ", which could delete waiting records. When its consumers have caught up, run: holdfast topic update "
+                + stream + " " + String.join(" ", options));
+        if (!isPlan) {
+            client.mirrors().configureStream(client.mirrors().describe(stream), without);
+        }
     }
 
     private static boolean exceeds(long amount, long limit) {

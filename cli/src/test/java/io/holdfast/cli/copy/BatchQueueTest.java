@@ -1,4 +1,4 @@
-package io.holdfast.cli.mirror;
+package io.holdfast.cli.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class BatchQueueTest {
-    static RestoredBatch batch(long appendMs, List<Long> offsets) {
+public class BatchQueueTest {
+    public static RestoredBatch batch(long appendMs, List<Long> offsets) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
         offsets.forEach(offset -> batch.add((int) (offset - offsets.get(0)), new LogRecord(offset, null, null)));
         return new RestoredBatch(offsets.get(0), appendMs, batch.build());

@@ -1,4 +1,4 @@
-package io.holdfast.cli.mirror;
+package io.holdfast.cli.copy;
 
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Stands for the record at an offset, whatever batch it is part of. */
-record Fingerprint(long offset, long appendMs, HashCode content) {
+public record Fingerprint(long offset, long appendMs, HashCode content) {
     /** Null if the batches have no such record. */
-    static @Nullable Fingerprint in(List<RestoredBatch> batches, long offset) {
+    public static @Nullable Fingerprint in(List<RestoredBatch> batches, long offset) {
         List<Fingerprint> found = new ArrayList<>();
         for (RestoredBatch batch : batches) {
             if (batch.firstOffset() <= offset && offset < batch.endOffset()) {

@@ -1,4 +1,4 @@
-package io.holdfast.cli.mirror;
+package io.holdfast.cli.copy;
 
 import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.RestoredBatch;
@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The batches of a partition between their read and their append. Not thread-safe. */
-final class BatchQueue {
+public final class BatchQueue {
 
     /** About what a batch takes besides its bytes, in a call and in the heap. */
     private static final int BATCH_BYTES = 128;
@@ -25,26 +25,26 @@ final class BatchQueue {
     private long read;
 
     /** @param end of the target */
-    BatchQueue(long end) {
+    public BatchQueue(long end) {
         stored = end;
         read = end;
     }
 
     /** Where the target ends. */
-    long stored() {
+    public long stored() {
         return stored;
     }
 
     /** Where the next read begins. */
-    long read() {
+    public long read() {
         return read;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
-    void add(List<RestoredBatch> more, long next) {
+    public void add(List<RestoredBatch> more, long next) {
         more.stream().map(batch -> from(batch, read)).filter(Objects::nonNull).forEach(batch -> {
             batches.add(batch);
             bytes += size(batch);
@@ -53,7 +53,7 @@ final class BatchQueue {
     }
 
     /** The next call. It has a larger batch alone, and a long gap only at its end. */
-    MirrorAdmin.Part next(long bytesMax, long start) {
+    public MirrorAdmin.Part next(long bytesMax, long start) {
         List<RestoredBatch> part = new ArrayList<>();
         long end = stored;
         long sum = 0;
@@ -69,7 +69,7 @@ final class BatchQueue {
     }
 
     /** Another mirror can have taken the target to any offset. */
-    void setStored(long end) {
+    public void setStored(long end) {
         stored = end;
         read = Math.max(read, end);
         while (!batches.isEmpty() && batches.element().firstOffset() < end) {
@@ -82,7 +82,7 @@ final class BatchQueue {
         }
     }
 
-    void clear() {
+    public void clear() {
         batches.clear();
         bytes = 0;
         read = stored;

@@ -1,0 +1,284 @@
+package io.holdfast.cli.backup;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.holdfast.cli.backup.Snapshot.Committed;
+import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
+import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.StateCopy;
+import io.holdfast.cli.declare.CreationSettings;
+import io.holdfast.client.BackupCut;
+import io.holdfast.client.ErrorReason;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.Position;
+import io.holdfast.client.Topic;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.node.config.ConfigException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the cluster about all topics of a restore before it changes anything, so that a refusal leaves nothing behind. */
+final class RestorePlan {
+    /** A new cluster raises its feature level a moment after its start. */
+    private static final int LEVEL_LOOKS = 50;
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+
+    private final HoldfastClient client;
+    private final BackupFolder folder;
+    private final RestoreChoice choice;
+    private final Map<String, MirrorStatus> present;
+
+    /** By their names in the backup. */
+    private final Map<String, SavedTopic> topics = new LinkedHashMap<>();
+    /** The queue groups of the topics that are not restored yet, by their new names. */
+    private final Map<String, List<BackupCut.Queue>> unfinished = new LinkedHashMap<>();
+
+    private final List<String> notes = new ArrayList<>();
+
+    private RestorePlan(HoldfastClient client, BackupFolder folder, RestoreChoice choice) {
+        this.client = client;
+        this.folder = folder;
+        this.choice = choice;
+        present = Maps.uniqueIndex(client.mirrors().list(), one -> one.topic().name());
+    }
+
+    /** Topics and groups that the cluster already has, of those to restore. */
+    static List<String> inTheWay(HoldfastClient client, RestoreChoice choice) {
+        Set<String> names = new HashSet<>(choice.topics().values());
+        List<String> found = client.backups().topics().stream()
+                .map(Topic::name)
+                .filter(names::contains)
+                .map(name -> "topic " + name)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (choice.isWhole() && choice.positions() != null) {
+            Set<String> groups = choice.positions().consumerGroups().stream()
+                    .map(ConsumerGroupPart::name)
+                    .collect(Collectors.toSet());
+            client.consumerGroups().list().stream()
+                    .filter(group -> groups.contains(group.name()))
+                    .forEach(group -> found.add("consumer group " + group.name()));
+        }
+        return found;
+    }
+
+    /** @param keepsRecords see {@link RestoredLimits} */
+    static RestorePlan of(HoldfastClient client, BackupFolder folder, RestoreChoice choice, boolean keepsRecords)
+            throws IOException {
+        RestoreCheck check = new RestoreCheck(folder);
+        check.plan(choice);
+        if (!check.problems().isEmpty()) {
+            throw new IOException(String.join("; ", check.problems()));
+        }
+        checkFeatureLevel(client);
+        RestorePlan plan = new RestorePlan(client, folder, choice);
+        plan.addTopics(new RestoredLimits(folder, choice, keepsRecords, plan.notes::add));
+        plan.noteLeftOut();
+        return plan;
+    }
+
+    private static void checkFeatureLevel(HoldfastClient client) throws IOException {
+        try {
+            for (int looks = 0; client.cluster().describe().featureLevel() < StateCopy.FEATURE_LEVEL; looks++) {
+                if (looks == LEVEL_LOOKS) {
+                    throw new IOException(
+                            "install the new version on all nodes, then run holdfast cluster upgrade: a restore needs feature level "
+                                    + StateCopy.FEATURE_LEVEL
+                                    + ". Or restore with the holdfast command of the cluster's version");
+                }
+                LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            }
+        } catch (HoldfastException e) {
+            if (e.reason()
+                    != ErrorReason.PERMISSION_DENIED) { // the restore of a topic needs no permission on the cluster
+                throw e;
+            }
+        }
+    }
+
+    private void addTopics(RestoredLimits limits) throws IOException {
+        ChosenDeclarations declarations = ChosenDeclarations.of(choice);
+        SavedGroups groups = new SavedGroups(
+                choice,
+                declarations.all(),
+                Sets.union(present.keySet(), Set.copyOf(choice.topics().values())));
+        for (TopicPart part : choice.parts()) {
+            String name = choice.newName(part.name());
+            MirrorStatus known = present.get(name);
+            TopicConfig config = config(part, known);
+            boolean isOpen = known == null || continues(part, known);
+            SavedTopic topic = new SavedTopic(part, choice, isOpen ? limits.plan(part, config) : config);
+            topics.put(part.name(), topic);
+            if (isOpen) {
+                unfinished.put(name, groups.of(topic));
+            }
+        }
+        notes.addAll(groups.notes());
+        notes.addAll(declarations.notes());
+    }
+
+    private TopicConfig config(TopicPart part, @Nullable MirrorStatus known) {
+        String name = choice.newName(part.name());
+        TopicConfig saved = SavedTopic.settings(part);
+        TopicConfig.Builder config =
+                saved.toBuilder().replicas(Objects.requireNonNullElse(choice.replicas(), saved.replicas()));
+        if (choice.isRenamed(part.name()) && !saved.subjects().isEmpty()) {
+            config.subjects(List.of()); // a subject has one home, and the original may still be there
+            notes.add("topic " + name + " lists no subjects, because it has a new name. To list those of " + part.name()
+                    + " (" + String.join(" ", saved.subjects()) + "), use holdfast topic update --subjects");
+        }
+        TopicConfig planned = known != null ? known.topic().config() : validate(name, config.build());
+        if (planned.partitions() != part.partitions().size()) {
+            throw notFromBackup(name, "it has " + planned.partitions() + " partitions");
+        }
+        CreationSettings.difference(planned, saved).ifPresent(other -> {
+            throw notFromBackup(name, "it has another " + other);
+        });
+        if (choice.replicas() == null && planned.replicas() < saved.replicas()) {
+            notes.add("topic " + name + " gets " + planned.replicas() + " of its " + saved.replicas()
+                    + " replicas. When the cluster has enough nodes, use holdfast topic update --replicas");
+        }
+        return config.partitions(planned.partitions())
+                .replicas(planned.replicas())
+                .build();
+    }
+
+    private TopicConfig validate(String name, TopicConfig config) {
+        TopicConfig planned =
+                validateReplicas(name, config.toBuilder().maxMessageBytes(null).build());
+        try {
+            if (config.maxMessageBytes() != null) {
+                client.topics()
+                        .validate(
+                                name,
+                                config.toBuilder().replicas(planned.replicas()).build());
+            }
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.INVALID_REQUEST) {
+                throw e;
+            }
+            notes.add("the settings of topic " + name + ": " + e.getMessage()
+                    + ". It gets the largest size that the cluster permits");
+        }
+        return planned;
+    }
+
+    /** Tries the cluster's default number of replicas if it has too few nodes for that of the backup. */
+    private TopicConfig validateReplicas(String name, TopicConfig config) {
+        try {
+            return client.topics().validate(name, config).config();
+        } catch (HoldfastException e) {
+            if (e.reason() == ErrorReason.INVALID_REQUEST && choice.replicas() == null && config.replicas() > 1) {
+                return validateReplicas(name, config.toBuilder().replicas(0).build());
+            }
+            if (e.reason() != ErrorReason.SUBJECT_CLAIMED) {
+                throw e;
+            }
+            throw new ConfigException("topic " + name + " cannot list its subjects: " + e.getMessage()
+                    + ". Or restore it without them, under another name: --topic " + name + "=NAME");
+        }
+    }
+
+    /** Whether the restore of a topic that the cluster has is unfinished. One that takes records stays as it is, unless it has none. */
+    private boolean continues(TopicPart part, MirrorStatus known) throws IOException {
+        String name = known.topic().name();
+        if (known.isReadOnly() && !known.isFromBackup() && !known.source().isEmpty()) {
+            throw notFromBackup(name, "it is a mirror");
+        }
+        List<Long> ends = client.topics().offsets(name, Position.latest());
+        boolean isEmpty = ends.stream().allMatch(end -> end == 0);
+        if (!known.isFromBackup()
+                && isEmpty
+                && client.schedules().list(name, "", 1).records().isEmpty()) {
+            return true;
+        }
+        boolean isOpen = known.isReadOnly() && known.isFromBackup();
+        for (int p = 0; p < ends.size(); p++) {
+            long surplus = ends.get(p) - part.partitions().get(p).end();
+            if ((isOpen ? surplus > 0 : surplus < 0)
+                    || !new PartitionRestore(client, folder, choice, part, p).fits(ends.get(p))) {
+                throw notFromBackup(name, name + "/" + p + " ends at offset " + ends.get(p));
+            }
+            if (surplus > 0) {
+                notes.add(name + "/" + p + " keeps " + surplus + " records that it got after those of the backup");
+            }
+        }
+        if (!known.isFromBackup()) {
+            notes.add("topic " + name
+                    + " keeps its settings and groups: it has the records of the backup, but not from this restore");
+        }
+        return isOpen;
+    }
+
+    private static ConfigException notFromBackup(String topic, String difference) {
+        return new ConfigException("delete topic " + topic + ", or restore it under another name: " + difference
+                + ", so it is not from this backup");
+    }
+
+    private void noteLeftOut() {
+        notes.add("left out: " + Part.NEVER_COPIED);
+        if (!choice.isWhole()) {
+            notes.add("left out with --topic: "
+                    + Part.text(List.of(Part.FORMER_SUBJECTS, Part.RETAINED, Part.SESSIONS, Part.UNRELAYED))
+                    + ". A topic with a new name has no " + Part.SNAPSHOTS);
+        }
+        for (ConsumerGroupPart group : choice.groups().consumerGroups()) {
+            if (group.name().isEmpty()) {
+                notes.add("left out the consumer group without a name: no cluster can store it");
+            }
+            group.committed().stream()
+                    .map(Committed::topic)
+                    .distinct()
+                    .filter(topic -> choice.positions() != null && choice.isRenamed(topic))
+                    .forEach(topic -> notes.add(leftOut(group, topic, "the topic has a new name")));
+        }
+    }
+
+    static String leftOut(ConsumerGroupPart group, String topic, String reason) {
+        return "left out the offsets of consumer group " + group.name() + " in " + topic + " ("
+                + group.committed().stream()
+                        .filter(one -> one.topic().equals(topic))
+                        .map(one -> "partition " + one.partition() + " at " + one.offset())
+                        .collect(Collectors.joining(", "))
+                + "): " + reason;
+    }
+
+    /** One for each difference from the backup. */
+    List<String> notes() {
+        return notes;
+    }
+
+    SavedState state() {
+        return new SavedState(folder, choice, topics);
+    }
+
+    /** Those that are missing or read-only. */
+    List<SavedTopic> unfinished() {
+        return topics.values().stream()
+                .filter(topic -> unfinished.containsKey(topic.name()))
+                .toList();
+    }
+
+    List<BackupCut.Queue> groups(SavedTopic topic) {
+        return unfinished.getOrDefault(topic.name(), List.of());
+    }
+
+    /** Null if the cluster lacks it. */
+    @Nullable
+    MirrorStatus present(SavedTopic topic) {
+        return present.get(topic.name());
+    }
+}
