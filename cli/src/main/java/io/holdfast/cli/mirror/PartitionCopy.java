@@ -43,8 +43,10 @@ final class PartitionCopy {
     /**
      * @param to must be described before the source
      * @param timeMs before the source was described
+     * @param mayStart false after the target has let a start time out, because each further one could wait as long
+     * @return the same for the next partition
      */
-    void step(MirroredTopic from, MirroredTopic to, long timeMs) {
+    boolean step(MirroredTopic from, MirroredTopic to, long timeMs, boolean mayStart) {
         MirroredTopic.Partition source = from.partitions().get(number);
         MirroredTopic.Partition target = to.partitions().get(number);
         isComplete = false;
@@ -55,16 +57,15 @@ final class PartitionCopy {
                 stop();
             }
             problem = obstacle;
-            return;
+            return mayStart;
         }
         String failure = stream == null ? null : stream.failure();
         if (failure != null) {
             failed(failure);
         }
         end = Math.max(target.end(), stream == null ? 0 : stream.end());
-        if (stream == null && System.nanoTime() - retryNanos >= 0) {
-            start(from, to);
-        }
+        boolean isDue = stream == null && System.nanoTime() - retryNanos >= 0;
+        boolean hasAnswered = mayStart && (!isDue || start(from, to));
         lagRecords = source.offsetsFrom(end);
         if (stream != null) {
             stream.update(to, source.start(), completeMs);
@@ -73,6 +74,7 @@ final class PartitionCopy {
                 measure(source, timeMs);
             }
         }
+        return hasAnswered;
     }
 
     static String obstacle(MirroredTopic.Partition source, MirroredTopic.Partition target) {
@@ -88,7 +90,8 @@ final class PartitionCopy {
                         + target.end() + ". " + SourceCheck.COPY_AGAIN;
     }
 
-    private void start(MirroredTopic from, MirroredTopic to) {
+    /** Returns false if the target has not answered. */
+    private boolean start(MirroredTopic from, MirroredTopic to) {
         MirroredTopic.Partition source = from.partitions().get(number);
         MirroredTopic.Partition target = to.partitions().get(number);
         try {
@@ -109,11 +112,10 @@ final class PartitionCopy {
             check.completeAt(completeMs);
             stream = new PartitionStream(client.mirrors(), reader.senders(), to, number, end, check);
             reader.add(from.status().partition(number), stream);
+            return true;
         } catch (HoldfastException e) {
-            if (e.isRetryable()) {
-                throw e; // each further partition could wait as long
-            }
             failed("at the target: " + e.getMessage());
+            return !e.isRetryable();
         }
     }
 

@@ -114,7 +114,13 @@ final class TopicCopy {
                         partitions.size(),
                         timeMs - (known == null ? 0 : known.lag().toMillis())));
             }
-            partitions.forEach(partition -> partition.step(from, to, timeMs));
+            boolean mayStart = true;
+            for (PartitionCopy partition : partitions) {
+                mayStart = partition.step(from, to, timeMs, mayStart);
+            }
+            if (!mayStart) {
+                client.mirrors().list(); // if the whole cluster is gone, each further topic would wait as long
+            }
             CopyFailures failures = new CopyFailures();
             queues.run(failures);
             addProblems(failures);
