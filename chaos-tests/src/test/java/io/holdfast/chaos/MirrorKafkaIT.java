@@ -147,10 +147,10 @@ class MirrorKafkaIT {
     @Test
     void shouldNotPromoteWhatRetentionWouldDeleteHere() throws Exception {
         create("packed", 1, Map.of("retention.bytes", "100000"));
-        try (var producer = producer(kafka, Map.of("compression.type", "zstd"))) {
+        try (var producer = producer(kafka, Map.of())) { // Kafka deletes nothing, because they share a segment
             IntStream.range(0, 300).forEach(i -> producer.send(new ProducerRecord<>("packed", "x".repeat(1_000))));
         }
-        try (var mirror = site.mirror("--compression none --from-kafka " + kafka + " packed")) {
+        try (var mirror = site.mirror("--from-kafka " + kafka + " packed")) {
             await("the records", PATIENCE, () -> site.records("packed").size() == 300);
             site.run(0, "mirror verify packed --wait 3m --from-kafka " + kafka);
         }

@@ -56,10 +56,10 @@ final class SourceOptions {
     @Option(
             names = "--compression",
             paramLabel = "CODEC",
+            defaultValue = "none",
             description =
-                    "For records from Kafka: none, lz4, zstd, snappy or gzip. Default: each batch keeps its compression.")
-    @Nullable
-    Compression compression;
+                    "Compress all records from Kafka with lz4, zstd, snappy or gzip. With none, each batch stays as Kafka has it, compressed or not. Default: ${DEFAULT-VALUE}.")
+    Compression compression = Compression.NONE;
 
     private long count() {
         return Stream.of(!addresses.isEmpty(), context != null, isKafka())

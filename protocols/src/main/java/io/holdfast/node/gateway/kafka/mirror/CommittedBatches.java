@@ -32,7 +32,6 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Turns what Kafka has sent for a partition into batches that Holdfast stores, without markers and aborted records. A compressed batch keeps
@@ -47,7 +46,7 @@ final class CommittedBatches {
 
     private final Place place;
     private final long from;
-    private final @Nullable Compression chosen;
+    private final Compression chosen;
     private final Queue<AbortedTransaction> laterAborts =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     private final Set<Long> abortingProducers = new HashSet<>();
@@ -64,8 +63,8 @@ final class CommittedBatches {
 
     private record Placed(long offset, LogRecord record) {}
 
-    /** @param chosen null keeps the compression of each batch */
-    CommittedBatches(Place place, long from, @Nullable Compression chosen) {
+    /** @param chosen NONE keeps the compression of each batch */
+    CommittedBatches(Place place, long from, Compression chosen) {
         this.place = place;
         this.from = from;
         this.chosen = chosen;
@@ -133,7 +132,7 @@ final class CommittedBatches {
     }
 
     private Compression compressionFor(MutableRecordBatch batch) {
-        return chosen != null ? chosen : compressionOf(batch);
+        return chosen != Compression.NONE ? chosen : compressionOf(batch);
     }
 
     private static Compression compressionOf(MutableRecordBatch batch) {

@@ -8,14 +8,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 
 /** The entry of this package. */
 public final class KafkaConnector implements ForeignConnector {
     private static final Pattern MISSING_CLASS = Pattern.compile("Class \\S+ could not be found|No LoginModule found");
 
     @Override
-    public ForeignCluster connect(Map<String, String> properties, @Nullable Compression compression) {
+    public ForeignCluster connect(Map<String, String> properties, Compression compression) {
         Map<String, Object> settings = new HashMap<>(
                 Map.of("client.id", "holdfast-mirror", "request.timeout.ms", "15000", "enable.metrics.push", "false"));
         settings.putAll(properties);

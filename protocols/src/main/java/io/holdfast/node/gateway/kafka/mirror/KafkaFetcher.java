@@ -27,7 +27,7 @@ final class KafkaFetcher {
     private static final int POLL_BYTES = 8 << 20;
 
     private final Map<String, Object> settings;
-    private final @Nullable Compression compression;
+    private final Compression compression;
     private final Deque<Answer> answers = new ArrayDeque<>();
     private final Map<TopicPartition, Read> lastReads = new HashMap<>();
     private @Nullable FetchConnections connections;
@@ -35,8 +35,8 @@ final class KafkaFetcher {
     /** Where a read has ended, and under which leader. */
     private record Read(long next, Optional<Integer> leaderEpoch) {}
 
-    /** @param compression null keeps that of each batch */
-    KafkaFetcher(Map<String, Object> settings, @Nullable Compression compression) {
+    /** @param compression NONE keeps that of each batch */
+    KafkaFetcher(Map<String, Object> settings, Compression compression) {
         this.settings = settings;
         this.compression = compression;
     }

@@ -45,7 +45,6 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /** Asks Kafka for its topics and groups. */
 final class KafkaSource implements ForeignCluster {
@@ -54,7 +53,7 @@ final class KafkaSource implements ForeignCluster {
     private final Admin admin;
     private final KafkaFetcher fetcher;
 
-    KafkaSource(Map<String, Object> settings, @Nullable Compression compression) {
+    KafkaSource(Map<String, Object> settings, Compression compression) {
         admin = Admin.create(settings);
         fetcher = new KafkaFetcher(settings, compression);
     }

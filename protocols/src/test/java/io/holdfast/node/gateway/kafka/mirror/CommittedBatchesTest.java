@@ -7,7 +7,9 @@ import io.holdfast.node.gateway.ForeignCluster.Place;
 import io.holdfast.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -35,15 +37,19 @@ class CommittedBatchesTest {
 
     @Test
     void shouldStopAtItsLimitHoweverLargeTheRecordsBecome() {
-        FetchResponseData.PartitionData data = data(batch(2, ZSTD, 0, 40, 1 << 20));
+        byte[] value = new byte[512 << 10];
+        new Random(1).nextBytes(value); // they shrink only together
+        SimpleRecord[] records = new SimpleRecord[40];
+        Arrays.fill(records, new SimpleRecord(1, value));
+        FetchResponseData.PartitionData data = data(MemoryRecords.withRecords(ZSTD, records));
         List<Long> offsets = new ArrayList<>();
 
         for (long from = 0; from < 40; ) {
-            Fetched part = new CommittedBatches(new Place("t", 0), from, io.holdfast.record.Compression.NONE).of(data);
+            Fetched part = read(from, data);
             assertThat(part.batches().values().stream()
                             .mapToLong(ByteBuffer::remaining)
                             .sum())
-                    .isBetween(1L, CommittedBatches.BYTES_MAX + (3L << 20));
+                    .isBetween(1L, CommittedBatches.BYTES_MAX + (2L << 20));
             offsets.addAll(offsets(part));
             from = part.next();
         }
@@ -119,7 +125,7 @@ class CommittedBatchesTest {
     }
 
     private static Fetched read(long from, FetchResponseData.PartitionData data) {
-        return new CommittedBatches(new Place("t", 0), from, null).of(data);
+        return new CommittedBatches(new Place("t", 0), from, io.holdfast.record.Compression.NONE).of(data);
     }
 
     private static List<Long> offsets(Fetched fetched) {
@@ -151,7 +157,7 @@ class CommittedBatchesTest {
     }
 
     private static FetchResponseData.PartitionData data(MemoryRecords... batches) {
-        ByteBuffer all = ByteBuffer.allocate(1 << 20);
+        ByteBuffer all = ByteBuffer.allocate(2 << 20);
         List.of(batches).forEach(batch -> all.put(batch.buffer()));
         return new FetchResponseData.PartitionData().setRecords(MemoryRecords.readableRecords(all.flip()));
     }

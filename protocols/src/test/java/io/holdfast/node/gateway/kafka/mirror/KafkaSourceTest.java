@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.node.gateway.ForeignCluster;
+import io.holdfast.record.Compression;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,6 +53,6 @@ class KafkaSourceTest {
         Map<String, String> settings = new HashMap<>(more);
         settings.put("bootstrap.servers", broker.address());
         settings.put("request.timeout.ms", "120000");
-        return new KafkaConnector().connect(settings, null);
+        return new KafkaConnector().connect(settings, Compression.NONE);
     }
 }
