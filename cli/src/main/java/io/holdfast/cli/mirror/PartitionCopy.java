@@ -63,6 +63,9 @@ final class PartitionCopy {
         if (failure != null) {
             failed(failure);
         }
+        if (target.end() < end) { // a recovery has lost records that the stream counts as stored
+            stop();
+        }
         end = Math.max(target.end(), stream == null ? 0 : stream.end());
         boolean isDue = stream == null && System.nanoTime() - retryNanos >= 0;
         boolean hasAnswered = mayStart && (!isDue || start(from, to));
