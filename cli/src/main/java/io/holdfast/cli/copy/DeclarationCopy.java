@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Declares the queues of read-only topics, with their bindings, and with all exchanges of their namespaces, since any of these can lead to
- * them. It deletes only bindings that a live original lacks, and that lead to these queues and to no others. For one pass.
+ * them. It deletes only bindings that a live original lacks, and that lead to these queues and to no others. A standby
+ * also loses those that lead to no queue. For one pass.
  */
 final class DeclarationCopy {
     private final HoldfastClient client;
@@ -35,6 +36,7 @@ final class DeclarationCopy {
     /** The topic that gets the failures of a namespace. */
     private final Map<String, String> byNamespace = new HashMap<>();
 
+    private final @Nullable String anyTopic;
     private final List<DeclaredQueue> wanted = new ArrayList<>();
     private final List<DeclaredQueue> present = new ArrayList<>();
 
@@ -42,6 +44,7 @@ final class DeclarationCopy {
         this.client = client;
         this.failures = failures;
         this.notes = notes;
+        anyTopic = copies.isEmpty() ? null : copies.get(0).name();
         for (CopiedTopic topic : copies) {
             present.addAll(declared(topic.to()));
             for (DeclaredQueue queue : declared(topic.from())) {
@@ -59,8 +62,9 @@ final class DeclarationCopy {
                 .toList();
     }
 
-    /** @param isWhole whether to copy the namespaces too that have none of the queues */
-    void run(Original original, boolean isWhole) {
+    /** With more than some topics, it also copies the namespaces that have none of the queues. */
+    void run(Original original, StateCopy.Scope scope) {
+        boolean isWhole = scope != StateCopy.Scope.TOPICS;
         Declarations from = isWhole || !wanted.isEmpty() ? original.declarations(wanted) : Declarations.none();
         if (from.isEmpty()) {
             return;
@@ -71,7 +75,7 @@ final class DeclarationCopy {
         Declarations to = Declarations.of(client.exchanges(), present);
         add(from, to);
         if (original.isLive()) {
-            removeBindings(from, to);
+            removeBindings(from, to, scope == StateCopy.Scope.STANDBY);
         }
     }
 
@@ -106,17 +110,20 @@ final class DeclarationCopy {
         client.backups().restoreQueue(queue.declaration(), queue.ownsTopic());
     }
 
-    private void removeBindings(Declarations from, Declarations to) {
+    private void removeBindings(Declarations from, Declarations to, boolean isStandby) {
         Multimap<Name, Binding> bySource = Multimaps.index(Sets.union(from.bindings(), to.bindings()), Name::source);
         Traverser<Binding> routes =
                 Traverser.forGraph(one -> isToQueue(one) ? List.of() : bySource.get(Name.destination(one)));
         for (Binding binding : Sets.difference(to.bindings(), from.bindings())) {
-            remove(
-                    binding,
-                    Streams.stream(routes.breadthFirst(binding))
-                            .filter(DeclarationCopy::isToQueue)
-                            .map(Name::destination)
-                            .toList());
+            List<Name> queues = Streams.stream(routes.breadthFirst(binding))
+                    .filter(DeclarationCopy::isToQueue)
+                    .map(Name::destination)
+                    .toList();
+            if (!queues.isEmpty()) {
+                remove(binding, queues);
+            } else if (isStandby && anyTopic != null && isStillReadOnly(anyTopic)) {
+                unbind(CopyFailures.NO_TOPIC, binding); // the next queue of its exchange would get messages through it
+            }
         }
     }
 
@@ -131,16 +138,19 @@ final class DeclarationCopy {
         if (mirrors.isEmpty()) {
             return;
         }
-        String what = "the binding of " + Declarations.text(binding);
         if (mirrors.size() < queues.size()) {
             notes.accept(
-                    "the source lacks " + what + ". It stays, because it also leads to queues that are not copied");
+                    "the source lacks the binding of " + Declarations.text(binding) + ". It stays, because it also leads to queues that are not copied");
         } else if (mirrors.stream().allMatch(this::isStillReadOnly)) {
-            failures.attempt(
-                    mirrors.get(0),
-                    "the removal of " + what,
-                    () -> client.exchanges().unbind(binding));
+            unbind(mirrors.get(0), binding);
         }
+    }
+
+    private void unbind(String topic, Binding binding) {
+        failures.attempt(
+                topic,
+                "the removal of the binding of " + Declarations.text(binding),
+                () -> client.exchanges().unbind(binding));
     }
 
     /** After a promotion during this round, the binding could be that of a client. */

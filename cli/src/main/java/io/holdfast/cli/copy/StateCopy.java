@@ -79,7 +79,7 @@ public final class StateCopy {
                 once(
                         part,
                         () -> new DeclarationCopy(client, topics, failures, notes)
-                                .run(original, scope != Scope.TOPICS));
+                                .run(original, scope));
             case OFFSETS ->
                 once(
                         part,
