@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.RecoveryPhase;
 import io.holdfast.internal.v1.Survivor;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.ForgottenTransaction;
+import io.holdfast.v1.MirrorRole;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,6 +47,15 @@ public record Recoveries(List<ForgottenTransaction> forgotten) implements Metada
                 .distinct()
                 .toList();
         return new Recoveries(all.subList(Math.max(0, all.size() - FORGOTTEN_KEPT), all.size()));
+    }
+
+    /**
+     * How many offsets a recovery leaves unused in a topic. A mirror leaves none, because its source gives it the lost records again.
+     * Nodes of an earlier feature level do not know this exception.
+     */
+    public static long skip(MetadataImage image, TopicRow topic, long wanted) {
+        boolean isMirror = Mirrors.follows(topic) && topic.getMirror().getRole() == MirrorRole.MIRROR_ROLE_FOLLOWING;
+        return isMirror && image.supports(FeatureLevel.FOURTH) ? 0 : wanted;
     }
 
     public static boolean isUnderWay(PartitionAssignment partition) {

@@ -230,22 +230,21 @@ final class PartitionState {
      * @param partition from the metadata, which may also know of a split that was lost
      */
     void recover(PartitionAssignment partition, FrameId id, PartitionLog log) throws IOException {
-        mirror.recovered();
         if (partition.hasKeys()) {
             SplitCommand.Builder lostSplit = SplitCommand.newBuilder().setVersion(partition.getKeysVersion());
             apply(PartitionCommand.newBuilder().setSplit(lostSplit).build(), id, log);
         }
-        AppendCommand.Builder skip = AppendCommand.newBuilder()
-                .setSkipFrom(log.nextOffset())
-                .setStoresGap(true)
-                .setBeginOffset(partition.getRecovery().getOffset());
-        apply(
-                PartitionCommand.newBuilder()
-                        .setNowMs(partition.getRecovery().getBeganMs())
-                        .setAppend(skip)
-                        .build(),
-                id,
-                log);
+        // A mirror must not even skip to the reported end, which can be too high.
+        if (partition.getRecovery().getSkip() > 0) {
+            mirror.recovered();
+            PartitionCommand.Builder command =
+                    PartitionCommand.newBuilder().setNowMs(partition.getRecovery().getBeganMs());
+            command.getAppendBuilder()
+                    .setSkipFrom(log.nextOffset())
+                    .setStoresGap(true)
+                    .setBeginOffset(partition.getRecovery().getOffset());
+            apply(command.build(), id, log);
+        }
         for (ReplicatedTable table : inOrder) {
             table.recovered(new Recovery(partition.getRecovery().getNumber()), nowMs);
         }

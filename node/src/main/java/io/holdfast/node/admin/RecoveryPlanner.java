@@ -215,7 +215,8 @@ final class RecoveryPlanner {
             obstacles.add(
                     "some partitions have no survivor: delete their topics, or add --accept-empty and a --skip above all their offsets");
         }
-        shown.setNextOffset(Math.max(shown.getEndOffset(), last.getOffset()) + command.getSkip());
+        long skip = Recoveries.skip(image, topic, command.getSkip());
+        shown.setNextOffset(skip == 0 ? shown.getEndOffset() : Math.max(shown.getEndOffset(), last.getOffset()) + skip);
     }
 
     // ---- nodes
