@@ -54,7 +54,10 @@ class MirrorRecoveryIT {
         EmbeddedCluster nodes = EmbeddedCluster.start(3, List.of());
         try (MirrorSite standby = new MirrorSite(nodes);
                 MirrorSite main = new MirrorSite(EmbeddedCluster.start(1, List.of()))) {
-            await("feature level 4", PATIENCE, () -> standby.client().cluster().describe().featureLevel() >= 4);
+            await(
+                    "feature level 4",
+                    PATIENCE,
+                    () -> standby.client().cluster().describe().featureLevel() >= 4);
             create(main);
             try (var mirror = standby.mirror(main, "*")) {
                 work(main, "a", "b", "c");
@@ -68,7 +71,10 @@ class MirrorRecoveryIT {
                 LostMajority.recoverMetadata(nodes, SURVIVOR);
                 LostMajority.recoverPartitions(nodes, standby.client(), SURVIVOR);
 
-                assertThat(standby.client().topics().offsets("orders", Position.latest()).get(0))
+                assertThat(standby.client()
+                                .topics()
+                                .offsets("orders", Position.latest())
+                                .get(0))
                         .isLessThanOrEqualTo(6);
                 assertThatThrownBy(() -> standby.send("orders", "own")).hasMessageContaining("read-only mirror");
                 awaitCopy(main, standby);
@@ -83,8 +89,14 @@ class MirrorRecoveryIT {
         HoldfastClient client = main.client();
         client.topics().create("orders", 1, 1);
         client.topics()
-                .create("jobs", TopicConfig.builder().stream(StreamConfig.builder().settled(SettledRetention.WORK_QUEUE).build()).build());
-        TOPICS.forEach(topic -> client.queueGroups().create(topic, "workers", QueueGroupConfig.builder().build()));
+                .create(
+                        "jobs",
+                        TopicConfig.builder().stream(StreamConfig.builder()
+                                        .settled(SettledRetention.WORK_QUEUE)
+                                        .build())
+                                .build());
+        TOPICS.forEach(topic -> client.queueGroups()
+                .create(topic, "workers", QueueGroupConfig.builder().build()));
         client.consumerGroups().create("audit", ConsumerGroupConfig.builder().build());
     }
 
@@ -96,7 +108,10 @@ class MirrorRecoveryIT {
         }
         main.client().consumerGroups().seek("audit", List.of(new SeekTarget("orders", 0, Position.latest())));
         long first = main.client().streams().describe("jobs").firstOffset();
-        await("the removal of finished jobs", PATIENCE, () -> main.records("jobs").get(0).offset() == first);
+        await(
+                "the removal of finished jobs",
+                PATIENCE,
+                () -> main.records("jobs").get(0).offset() == first);
     }
 
     private static void awaitCopy(MirrorSite main, MirrorSite standby) {
@@ -107,7 +122,12 @@ class MirrorRecoveryIT {
     private static List<Long> positions(MirrorSite site) {
         HoldfastClient client = site.client();
         return Stream.concat(
-                        TOPICS.stream().map(topic -> client.queueGroups().describe(topic, "workers").partitions().get(0).floor()),
+                        TOPICS.stream()
+                                .map(topic -> client.queueGroups()
+                                        .describe(topic, "workers")
+                                        .partitions()
+                                        .get(0)
+                                        .floor()),
                         client.consumerGroups().describe("audit").partitions().stream()
                                 .map(ConsumerGroupDescription.Partition::committed))
                 .toList();
@@ -122,7 +142,8 @@ class MirrorRecoveryIT {
                     .isEqualTo(Lists.transform(main.records(topic), ReceivedRecord::appendTimeMs));
             copy.send(topic, "own");
             assertThat(copy.client().topics().offsets(topic, Position.latest())).containsExactly(7L);
-            assertThat(copy.run(0, "consume " + topic + " --queue workers --follow -n 3").lines())
+            assertThat(copy.run(0, "consume " + topic + " --queue workers --follow -n 3")
+                            .lines())
                     .containsExactly("e", "f", "own");
         }
     }

@@ -50,8 +50,8 @@ class SecuredRecoveryIT {
                     new Permission("role:writer", Permission.Action.PUBLISH, Permission.ResourceType.TOPIC, "orders"),
                     new Permission("operator", Permission.Action.OPERATE, Permission.ResourceType.CLUSTER, "")));
             Credentials shop = Credentials.password("shop", PASSWORD);
-            Credentials operator =
-                    Credentials.apiKey(security.createApiKey("operator", "valid", null).secret());
+            Credentials operator = Credentials.apiKey(
+                    security.createApiKey("operator", "valid", null).secret());
             NewApiKey revoked = security.createApiKey("shop", "revoked", null);
             security.deleteApiKey("shop", revoked.key().id());
             send(shop, "orders");
@@ -71,25 +71,47 @@ class SecuredRecoveryIT {
             await("the new nodes", PATIENCE, () -> security.users().equals(users));
             assertThat(security.permissions(null)).isEqualTo(permissions);
             assertThat(send(shop, "orders")).isEqualTo(1_000_000_002);
-            assertRefused(ErrorReason.PERMISSION_DENIED, shop, client -> client.topics().get("salaries"));
+            assertRefused(
+                    ErrorReason.PERMISSION_DENIED,
+                    shop,
+                    client -> client.topics().get("salaries"));
             Stream.of(Credentials.apiKey(revoked.secret()), Credentials.password("shop", "another password"))
-                    .forEach(login -> assertRefused(ErrorReason.UNAUTHENTICATED, login, client -> client.topics().get("orders")));
+                    .forEach(login -> assertRefused(
+                            ErrorReason.UNAUTHENTICATED,
+                            login,
+                            client -> client.topics().get("orders")));
             assertThatThrownBy(() -> TopicServiceGrpc.newBlockingStub(cluster.channel(1))
                             .listTopics(ListTopicsRequest.getDefaultInstance()))
                     .as("a call without TLS")
                     .isInstanceOf(StatusRuntimeException.class);
-            CommandLineRun.run(0, "backup", "create", folder.toString(), "-a", cluster.address(1), "--certificates", adminCertificates());
+            CommandLineRun.run(
+                    0,
+                    "backup",
+                    "create",
+                    folder.toString(),
+                    "-a",
+                    cluster.address(1),
+                    "--certificates",
+                    adminCertificates());
             cluster.passed();
         }
     }
 
     private void assertOnlyAdministratorsRecover(Credentials shop, Credentials operator) {
         List<Integer> lost = List.of(1, 3);
-        assertRefused(ErrorReason.PERMISSION_DENIED, shop, client -> client.cluster().recovery().plan(lost, 0, false));
+        assertRefused(
+                ErrorReason.PERMISSION_DENIED,
+                shop,
+                client -> client.cluster().recovery().plan(lost, 0, false));
         try (HoldfastClient client = connect(operator)) {
             RecoveryPlan plan = client.cluster().recovery().plan(lost, 0, false);
-            assertThat(plan.partitions()).extracting(RecoveryPlan.Partition::topic).contains("orders");
-            assertRefused(ErrorReason.PERMISSION_DENIED, operator, other -> other.cluster().recovery().start(plan));
+            assertThat(plan.partitions())
+                    .extracting(RecoveryPlan.Partition::topic)
+                    .contains("orders");
+            assertRefused(
+                    ErrorReason.PERMISSION_DENIED,
+                    operator,
+                    other -> other.cluster().recovery().start(plan));
         }
     }
 
@@ -104,8 +126,11 @@ class SecuredRecoveryIT {
     /** Returns the offset. */
     private long send(Credentials login, String topic) {
         try (HoldfastClient client = connect(login);
-                Producer producer = client.newProducer(ProducerSettings.builder().deliveryTimeout(PATIENCE).build())) {
-            return producer.send(ProducerRecord.of(topic, null, new byte[1])).join().offset();
+                Producer producer = client.newProducer(
+                        ProducerSettings.builder().deliveryTimeout(PATIENCE).build())) {
+            return producer.send(ProducerRecord.of(topic, null, new byte[1]))
+                    .join()
+                    .offset();
         }
     }
 
@@ -115,6 +140,7 @@ class SecuredRecoveryIT {
                         call.accept(client);
                     }
                 })
-                .isInstanceOfSatisfying(HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+                .isInstanceOfSatisfying(
+                        HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
 }

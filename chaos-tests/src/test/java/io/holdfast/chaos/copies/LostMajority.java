@@ -30,7 +30,8 @@ public final class LostMajority {
 
     /** All nodes must be stopped. Starts the survivor. */
     public static void recoverMetadata(EmbeddedCluster cluster, int survivor) {
-        assertThat(Main.execute("node", "recover", cluster.dataDirectory(survivor).toString(), "--yes"))
+        assertThat(Main.execute(
+                        "node", "recover", cluster.dataDirectory(survivor).toString(), "--yes"))
                 .isZero();
         cluster.start(survivor);
     }
@@ -39,7 +40,11 @@ public final class LostMajority {
         await(
                 "a plan without obstacles",
                 PATIENCE,
-                () -> client.cluster().recovery().plan(others(survivor), 0, false).obstacles().isEmpty());
+                () -> client.cluster()
+                        .recovery()
+                        .plan(others(survivor), 0, false)
+                        .obstacles()
+                        .isEmpty());
     }
 
     /** @param options of the command {@code cluster recover} */
@@ -47,8 +52,10 @@ public final class LostMajority {
             EmbeddedCluster cluster, HoldfastClient client, int survivor, String... options) {
         awaitPlan(client, survivor);
         String lost = others(survivor).stream().map(String::valueOf).collect(Collectors.joining(","));
-        Stream<String> command = Stream.of("cluster", "recover", "--yes", "--lost", lost, "-a", cluster.address(survivor));
-        assertThat(Main.execute(Stream.concat(command, Stream.of(options)).toArray(String[]::new))).isZero();
+        Stream<String> command =
+                Stream.of("cluster", "recover", "--yes", "--lost", lost, "-a", cluster.address(survivor));
+        assertThat(Main.execute(Stream.concat(command, Stream.of(options)).toArray(String[]::new)))
+                .isZero();
     }
 
     /** Starts the lost nodes empty, and waits until they have all partitions. */
@@ -60,7 +67,10 @@ public final class LostMajority {
         await(
                 "three voters",
                 PATIENCE,
-                () -> client.cluster().describe().nodes().stream().filter(NodeDescription::votesOnMetadata).count() == 3);
+                () -> client.cluster().describe().nodes().stream()
+                                .filter(NodeDescription::votesOnMetadata)
+                                .count()
+                        == 3);
         awaitEqualReplicas(cluster, client);
     }
 

@@ -257,7 +257,7 @@ public final class Device implements AutoCloseable {
     }
 
     /** The next messages, which it acknowledges. */
-    List<String> take(int count) throws IOException {
+    public List<String> take(int count) throws IOException {
         List<String> texts = new ArrayList<>();
         while (texts.size() < count) {
             Received message = next();
@@ -294,7 +294,7 @@ public final class Device implements AutoCloseable {
     }
 
     /** Drops the will, and closes. */
-    void leave() throws IOException {
+    public void leave() throws IOException {
         send(MqttMessageBuilders.disconnect().build());
         socket.getInputStream().transferTo(OutputStream.nullOutputStream());
         close();

@@ -139,8 +139,8 @@ final class DeclarationCopy {
             return;
         }
         if (mirrors.size() < queues.size()) {
-            notes.accept(
-                    "the source lacks the binding of " + Declarations.text(binding) + ". It stays, because it also leads to queues that are not copied");
+            notes.accept("the source lacks the binding of " + Declarations.text(binding)
+                    + ". It stays, because it also leads to queues that are not copied");
         } else if (mirrors.stream().allMatch(this::isStillReadOnly)) {
             unbind(mirrors.get(0), binding);
         }

@@ -76,10 +76,7 @@ public final class StateCopy {
             case QUEUE_GROUPS -> forEachTopic(part, topic -> new QueueCopy(client, topic).run(failures));
             case SNAPSHOTS -> once(part, () -> new SnapshotCopy(client, original, failures).run(topics));
             case DECLARATIONS ->
-                once(
-                        part,
-                        () -> new DeclarationCopy(client, topics, failures, notes)
-                                .run(original, scope));
+                once(part, () -> new DeclarationCopy(client, topics, failures, notes).run(original, scope));
             case OFFSETS ->
                 once(
                         part,

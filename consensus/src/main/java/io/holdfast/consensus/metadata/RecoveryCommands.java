@@ -52,7 +52,7 @@ final class RecoveryCommands {
             TopicRow topic = image.topic(name.getTopicId());
             PartitionAssignment before = image.partition(name.getTopicId(), name.getPartition());
             if (topic != null && before != null && before.getRecovery().getId() == planned.getExpectedRecovery()) {
-                PartitionRecovery.Builder recovery = 
+                PartitionRecovery.Builder recovery =
                         nextRecovery(before, nodes).setSkip(Recoveries.skip(image, topic, command.getSkip()));
                 if (planned.hasEmptyOn()) {
                     recovery.setEmptyOn(planned.getEmptyOn());

@@ -237,8 +237,8 @@ final class PartitionState {
         // A mirror must not even skip to the reported end, which can be too high.
         if (partition.getRecovery().getSkip() > 0) {
             mirror.recovered();
-            PartitionCommand.Builder command =
-                    PartitionCommand.newBuilder().setNowMs(partition.getRecovery().getBeganMs());
+            PartitionCommand.Builder command = PartitionCommand.newBuilder()
+                    .setNowMs(partition.getRecovery().getBeganMs());
             command.getAppendBuilder()
                     .setSkipFrom(log.nextOffset())
                     .setStoresGap(true)
