@@ -45,6 +45,7 @@ record Release(int level, Path jars) {
         return new Release(level, jars);
     }
 
+    /** The releases turn off the optimizing compiler of Maven, which makes their builds slower. */
     private static void compile(String commit, Path jars) throws IOException, InterruptedException {
         Path source =
                 Files.createDirectories(Path.of("target", "released-" + commit).toAbsolutePath());
@@ -53,8 +54,7 @@ record Release(int level, Path jars) {
                         "sh",
                         "-c",
                         "git archive \"$1\" | tar -x -C \"$2\" && cd \"$2\""
-                                + " && MAVEN_OPTS=-XX:TieredStopAtLevel=4" // earlier releases turn the optimizing
-                                                                           // compiler off
+                                + " && MAVEN_OPTS=-XX:TieredStopAtLevel=4"
                                 + " ./mvnw -q \"-Dlauncher=$3\" -pl cli -am process-classes && touch \"$3/built\"",
                         "sh",
                         commit,
