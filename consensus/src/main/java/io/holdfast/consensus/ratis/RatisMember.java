@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,7 @@ public enum RatisMember {
     public static void resolveAll() {
         RatisVersion.check(RatisMember.class.getClassLoader());
         for (RatisMember one : values()) {
-            one.member.get();
+            Objects.requireNonNull(one.member.get());
         }
     }
 
