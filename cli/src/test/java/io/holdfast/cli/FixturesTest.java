@@ -184,6 +184,7 @@ class FixturesTest {
             StoredRetainedShards shards = new StoredRetainedShards(client);
             List.of("checkpoint", "log").forEach(shards::assertKept);
             assertThat(client.retained().delete(">")).isEqualTo(40);
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
             CommandRun.output("backup", "restore", unzip(3, "retained-backup").toString(), "-a", node.address());
             List.of("checkpoint", "log").forEach(shards::assertKept);
         }
@@ -205,6 +206,7 @@ class FixturesTest {
             topics.forEach(topic -> check.accept(client, topic));
             topics.forEach(client.topics()::delete);
 
+            CommandRun.output("cluster", "upgrade", "-a", node.address());
             CommandRun.output("backup", "restore", unzip(3, name + "-backup").toString(), "-a", node.address());
 
             topics.forEach(topic -> check.accept(client, topic));
