@@ -9,6 +9,7 @@ import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -16,6 +17,7 @@ import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.client.SettledRetention;
+import io.holdfast.client.StreamBackups;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -126,6 +128,39 @@ class RecordHoldersTest {
 
         client.snapshots().delete(name);
         assertThat(client.streams().describe(name).records()).isZero();
+    }
+
+    @Test
+    void shouldKeepTheRemovedRecordsOfACopyUntilItKnowsWhatBoundQueuesNeed() throws InterruptedException {
+        for (String name : List.of("original", "copy")) {
+            StreamConfig stream = StreamConfig.builder()
+                    .recordsMax(name.equals("copy") ? 0 : 1)
+                    .build();
+            client.topics()
+                    .create(
+                            name,
+                            TopicConfig.builder().subjects(name + ".>").stream(stream)
+                                    .build());
+            send(name, "a", "b", "c");
+        }
+        byte[] gaps = client.backups()
+                .streams()
+                .exportGaps(client.topics().get("original"), "")
+                .items()
+                .get(0);
+        client.mirrors().demote(client.mirrors().describe("copy").status());
+        client.mirrors().beginPromotion(client.mirrors().describe("copy").status(), 0);
+        MirrorStatus copy = client.mirrors().describe("copy").status();
+
+        client.backups().streams().copyGaps("copy", copy.epoch(), StreamBackups.before(gaps, 1));
+
+        assertThat(client.streams().describe("copy").records()).isEqualTo(2);
+        awaitHolder("copy", "a bound queue", 0);
+        assertThat(run("consume copy").lines()).containsExactly("a", "b", "c");
+        client.mirrors().finishPromotion(copy);
+        while (logStart("copy") < 1) {
+            Thread.sleep(100);
+        }
     }
 
     @Test

@@ -23,6 +23,11 @@ public final class Mirrors {
         return topic != null && isReadOnly(topic) && isBackup(topic.getMirror().getSource());
     }
 
+    /** Whether the topic is a copy that is yet to learn which of its records wait for bound queues. That part is copied last. */
+    public static boolean awaitsRelayState(TopicRow topic) {
+        return isRestoring(topic) || topic.getMirror().getRole() == MirrorRole.MIRROR_ROLE_PROMOTING;
+    }
+
     public static boolean isReadOnly(@Nullable TopicRow topic) {
         return topic != null && topic.hasMirror() && topic.getMirror().getRole() != MirrorRole.MIRROR_ROLE_PROMOTED;
     }

@@ -9,7 +9,6 @@ import io.holdfast.consensus.compaction.CompactionPass.Source;
 import io.holdfast.consensus.compaction.LastOffsets;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
@@ -103,7 +102,6 @@ public final class Compactor implements AutoCloseable {
             try {
                 if (topic != null
                         && topic.getConfig().hasCompaction()
-                        && !Mirrors.isRestoring(topic) // its groups do not exist yet
                         && (replica.isOpen() || includesHibernated)
                         && state.leads(replica)) {
                     compact(topic, replica);
