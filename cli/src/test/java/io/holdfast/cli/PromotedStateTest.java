@@ -3,12 +3,14 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.Binding;
 import io.holdfast.client.CancelResult;
 import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.Node;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -201,6 +204,34 @@ class PromotedStateTest {
 
         assertThat(standby.retained()).containsExactly("door open", "lamp newer", "own stays");
         assertThat(standby.client.schedules().cancel("ticks", List.of(id))).allMatch(CancelResult::isCancelled);
+    }
+
+    @Test
+    void shouldWaitUntilBoundQueuesHaveTheRecordsThatTheMirrorMayCompact() throws Exception {
+        main.run("topic create prices --subjects prices.> --compact");
+        main.client
+                .exchanges()
+                .declare(QueueDeclaration.of("audit")
+                        .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
+        main.client.exchanges().bind(Binding.toQueue("amq.topic", "audit", "prices.#"));
+        try (Producer producer = main.client.newProducer()) {
+            for (byte value = 0; value < 3; value++) {
+                producer.send(ProducerRecord.of("prices", new byte[1], new byte[] {value})
+                                .withSubject("prices.tea"))
+                        .join();
+            }
+        }
+        standby.mirror(main, "*", () -> standby.client.mirrors().known().size() >= 2);
+        String promote = "mirror promote * --quiet-time 1ms --from " + main.node.address();
+
+        await(() -> CommandRun.of((promote + " --timeout 2s -a " + standby.node.address()).split(" "))
+                .err()
+                .contains("its records wait for bound queues"));
+
+        assertThat(main.client.mirrors().describe("prices").status().isReadOnly())
+                .isFalse();
+        main.run("consume audit --queue declared --follow -n 3");
+        assertThat(standby.run(promote).out()).asString(UTF_8).contains("promoted topic prices");
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {
