@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.holdfast.cli.backup.DisturbedBackup;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.Binding;
 import io.holdfast.client.ExchangeMessage;
@@ -256,6 +257,26 @@ class BackupCutTest {
 
         drains.assertEachArrivesOnce();
         drains.assertNothingElseArrives();
+    }
+
+    @Test
+    void shouldKeepABindingThatIsRemovedJustAfterTheCut() throws Exception {
+        client.topics().create("ticks", TopicConfig.builder().subjects("tick.>").build());
+        queue("full", Map.of("x-max-length", 1L, "x-overflow", "reject-publish"), "in the way");
+        Binding binding = Binding.toQueue("amq.topic", "full", "tick.#");
+        client.exchanges().bind(binding);
+        try (Producer producer = client.newProducer()) {
+            ProducerRecord tick = record("ticks", "waiting").withSubject("tick.a");
+            producer.send(tick).join();
+            producer.send(tick.withDeliverAt(Instant.now().plus(LONG))).join();
+        }
+        DisturbedBackup.run(client, folder, () -> client.exchanges().unbind(binding));
+
+        restore(folder);
+
+        assertThat(CommandRun.output(("consume full --queue declared -n 1 -a " + node.address()).split(" ")))
+                .contains("in the way");
+        assertThat(text(lease(leases("full")))).isEqualTo("waiting");
     }
 
     @Test

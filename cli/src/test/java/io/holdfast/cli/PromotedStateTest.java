@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.mirror.DisturbedPromotion;
 import io.holdfast.client.Binding;
 import io.holdfast.client.CancelResult;
 import io.holdfast.client.GroupSnapshot;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class PromotedStateTest {
     private static final Instant LATER = Instant.now().plus(Duration.ofDays(1));
+    private static final Binding AUDIT = Binding.toQueue("amq.topic", "audit", "prices.#");
 
     private Site main;
     private Site standby;
@@ -70,6 +72,29 @@ class PromotedStateTest {
                     return !mirror.isAlive();
                 });
             }
+        }
+
+        /** -1 without the topic. */
+        long end(String topic) {
+            return client.topics().list().stream().anyMatch(one -> one.name().equals(topic))
+                    ? client.mirrors().describe(topic).partitions().get(0).end()
+                    : -1;
+        }
+
+        /** Empties the bound queue, and returns all that it has got when no price waits for it. */
+        List<String> audit() throws Exception {
+            StringBuilder got = new StringBuilder();
+            await(() -> {
+                boolean isLast = client.mirrors()
+                        .describe("prices")
+                        .partitions()
+                        .get(0)
+                        .unrelayed()
+                        .isEmpty();
+                got.append(new String(run("consume audit --queue declared").out(), UTF_8));
+                return isLast;
+            });
+            return got.toString().lines().toList();
         }
 
         void retain(String name, String text) throws IOException {
@@ -207,20 +232,24 @@ class PromotedStateTest {
     }
 
     @Test
+    void shouldKeepABindingThatIsRemovedDuringThePromotion() throws Exception {
+        main.run("topic create prices --subjects prices.>");
+        fillBoundQueue();
+        standby.mirror(main, "*", () -> standby.end("prices") == 3 && standby.end("audit") == 1);
+
+        DisturbedPromotion.run(
+                standby.client,
+                main.node.address(),
+                List.of("prices", "audit"),
+                () -> main.client.exchanges().unbind(AUDIT));
+
+        assertThat(standby.audit()).containsExactly("1", "2", "3");
+    }
+
+    @Test
     void shouldWaitUntilBoundQueuesHaveTheRecordsThatTheMirrorMayCompact() throws Exception {
         main.run("topic create prices --subjects prices.> --compact");
-        main.client
-                .exchanges()
-                .declare(QueueDeclaration.of("audit")
-                        .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
-        main.client.exchanges().bind(Binding.toQueue("amq.topic", "audit", "prices.#"));
-        try (Producer producer = main.client.newProducer()) {
-            for (byte value = 0; value < 3; value++) {
-                producer.send(ProducerRecord.of("prices", new byte[1], new byte[] {value})
-                                .withSubject("prices.tea"))
-                        .join();
-            }
-        }
+        fillBoundQueue();
         standby.mirror(main, "*", () -> standby.client.mirrors().known().size() >= 2);
         String promote = "mirror promote * --quiet-time 1ms --from " + main.node.address();
 
@@ -232,6 +261,22 @@ class PromotedStateTest {
                 .isFalse();
         main.run("consume audit --queue declared --follow -n 3");
         assertThat(standby.run(promote).out()).asString(UTF_8).contains("promoted topic prices");
+    }
+
+    /** The queue takes the first of three prices of one key, and the others wait. */
+    private void fillBoundQueue() {
+        main.client
+                .exchanges()
+                .declare(QueueDeclaration.of("audit")
+                        .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
+        main.client.exchanges().bind(AUDIT);
+        try (Producer producer = main.client.newProducer()) {
+            for (String price : List.of("1", "2", "3")) {
+                producer.send(ProducerRecord.of("prices", new byte[1], price.getBytes(UTF_8))
+                                .withSubject("prices.tea"))
+                        .join();
+            }
+        }
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {

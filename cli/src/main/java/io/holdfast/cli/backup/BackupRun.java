@@ -159,14 +159,15 @@ final class BackupRun {
         ItemsPart sessions = hasSessions ? folder.sessions(id).write(client.backups()::exportSessions, hold) : null;
         ItemsPart gaps = new GapFile(client, folder).write(id, hold);
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
+        Declarations routesBefore = routes();
         BackupCut taken = source.take((topic, records) -> {
             if (!records.isEmpty()) {
                 hold.check();
                 scheduled.put(topic.name(), folder.storeScheduled(id, topic.name(), records));
             }
         });
-        ExchangeAdmin exchanges = client.exchanges();
-        Declarations routes = exchanges.isAvailable() ? Declarations.of(exchanges, List.of()) : Declarations.none();
+        Declarations routes = routes();
+        routes.addMissing(routesBefore); // the cut has only the routes that were removed before it
         boolean partial = isPartial(mayBePartial) || wasPartial; // a permission may have been revoked meanwhile
         ItemsPart retained = null;
         try {
@@ -207,6 +208,11 @@ final class BackupRun {
                 finished,
                 finished == null ? null : TopicTimes.read(client, earlier, Instant.parse(finished.time())),
                 source.lacks());
+    }
+
+    private Declarations routes() {
+        ExchangeAdmin exchanges = client.exchanges();
+        return exchanges.isAvailable() ? Declarations.of(exchanges, List.of()) : Declarations.none();
     }
 
     static String now() {

@@ -139,6 +139,11 @@ record SavedState(BackupFolder folder, RestoreChoice choice, Map<String, SavedTo
                 .toList();
     }
 
+    @Override
+    public List<MirroredTopic.Partition> partitions(MirroredTopic topic) {
+        return topic.partitions();
+    }
+
     private BackupCut.@Nullable Offset offset(Committed saved) {
         SavedTopic topic = unrenamed(saved.topic());
         return topic == null

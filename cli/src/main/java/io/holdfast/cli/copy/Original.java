@@ -39,4 +39,7 @@ public interface Original {
     Declarations declarations(List<DeclaredQueue> queues);
 
     List<BackupCut.Offsets> offsets();
+
+    /** The partitions of a topic. Their relay state has the routes that were removed before this call. */
+    List<MirroredTopic.Partition> partitions(MirroredTopic topic);
 }

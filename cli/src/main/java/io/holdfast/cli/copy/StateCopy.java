@@ -129,7 +129,11 @@ public final class StateCopy {
 
     /** After a failure, a queue or a binding may be missing, and would never get these records. */
     private void copyUnrelayed(CopiedTopic topic) {
-        List<MirroredTopic.Partition> partitions = topic.from().partitions();
+        if (topic.from().partitions().stream().allMatch(one -> one.unrelayed().isEmpty())) {
+            return;
+        }
+        // Read after the declarations, so a binding that is removed meanwhile is in one of the two.
+        List<MirroredTopic.Partition> partitions = original.partitions(topic.from());
         for (int p = 0; p < partitions.size(); p++) {
             List<Long> ranges = partitions.get(p).unrelayed();
             if (ranges.isEmpty()) {

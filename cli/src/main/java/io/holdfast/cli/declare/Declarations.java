@@ -86,6 +86,14 @@ public record Declarations(
         bindings.add(binding);
     }
 
+    /** Where both have a name, the settings here stay. */
+    public void addMissing(Declarations other) {
+        namespaces.addAll(other.namespaces);
+        other.exchanges.forEach(exchanges::putIfAbsent);
+        other.queues.forEach(queues::putIfAbsent);
+        bindings.addAll(other.bindings);
+    }
+
     private static void checkSame(String what, @Nullable Object earlier, Object later) {
         if (earlier != null && !earlier.equals(later)) {
             throw new ConfigException(what + " is declared twice, with different settings: write it only once");

@@ -140,4 +140,15 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
             throw new UncheckedIOException(e);
         }
     }
+
+    @Override
+    public List<MirroredTopic.Partition> partitions(MirroredTopic topic) {
+        MirroredTopic now = cluster().mirrors().describe(topic.name());
+        if (!now.identity().equals(topic.identity())
+                || now.partitions().stream().anyMatch(one -> !one.problem().isEmpty())) {
+            throw new UncheckedIOException(
+                    new IOException("a partition of topic " + topic.name() + " does not answer at the source"));
+        }
+        return now.partitions();
+    }
 }

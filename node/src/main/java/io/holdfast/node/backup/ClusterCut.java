@@ -148,6 +148,7 @@ final class ClusterCut {
         return CutEndRequest.newBuilder()
                 .setTopicId(partition.topicId())
                 .setPartition(partition.partition())
+                .setRoutesVersion(image.routesVersion())
                 .addAllUnstarted(image.groupsUsing(partition).stream()
                         .filter(group -> !started(partition).containsKey(group.getGroupId()))
                         .toList())

@@ -79,6 +79,7 @@ final class MirrorViews {
                                                 .setTopicId(partition.topicId())
                                                 .setPartition(partition.partition())
                                                 .addAllQueueGroups(groups)
+                                                .setRoutesVersion(image.routesVersion())
                                                 .setWithRetention(request.getWithRetention())
                                                 .build())
                                 .exceptionally(failure -> InspectPartitionResponse.newBuilder()
@@ -153,7 +154,7 @@ final class MirrorViews {
                 .run(
                         context,
                         partition,
-                        () -> cuts.ask(partition, replica -> inspect(replica, request)),
+                        () -> cuts.ask(partition, request.getRoutesVersion(), replica -> inspect(replica, request)),
                         leader -> MirrorNodeServiceGrpc.newFutureStub(leader).inspectPartition(request));
     }
 

@@ -19,6 +19,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.v1.PartitionCut;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -38,7 +39,7 @@ public final class PartitionCuts {
                 .run(
                         context,
                         partition,
-                        () -> ask(partition, PartitionCuts::positionsOf),
+                        () -> ask(partition, 0, PartitionCuts::positionsOf),
                         leader -> BackupCutNodeServiceGrpc.newFutureStub(leader).cutPositions(request));
     }
 
@@ -56,7 +57,7 @@ public final class PartitionCuts {
                 .run(
                         context,
                         partition,
-                        () -> ask(partition, replica -> endOf(replica, request)),
+                        () -> ask(partition, request.getRoutesVersion(), replica -> endOf(replica, request)),
                         leader -> BackupCutNodeServiceGrpc.newFutureStub(leader).cutEnd(request));
     }
 
@@ -92,7 +93,11 @@ public final class PartitionCuts {
                 .toList();
     }
 
-    <T> CompletableFuture<T> ask(GroupId partition, Function<PartitionReplica, T> question) {
+    /** @param routesVersion up to which the answer must have the removed routes */
+    <T> CompletableFuture<T> ask(GroupId partition, long routesVersion, Function<PartitionReplica, T> question) {
+        if (node.state().image().routesVersion() < routesVersion) {
+            throw node.state().lacksMetadata("does not know of a removed binding yet", Duration.ofMillis(50));
+        }
         PartitionReplica replica = node.state().requireReplica(partition);
         return replica.quietBarrier().thenApplyAsync(ok -> question.apply(replica), node.executor());
     }
