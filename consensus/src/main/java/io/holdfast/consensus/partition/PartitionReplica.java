@@ -29,6 +29,7 @@ import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -63,6 +64,7 @@ public final class PartitionReplica implements Replica {
     private final ReplicaStream stream;
 
     private final ReplicaLifecycle lifecycle;
+    private final AtomicInteger reads = new AtomicInteger();
     private volatile long usedNanos = System.nanoTime();
 
     /** Activates hibernated partitions. */
@@ -351,8 +353,18 @@ public final class PartitionReplica implements Replica {
     }
 
     /** Counts as use, which postpones hibernation. */
-    void use() {
+    public void use() {
         usedNanos = System.nanoTime();
+    }
+
+    /** Counts a read for which a client needs the Raft group, or the confirmation of its hibernation. */
+    public void countRead() {
+        reads.incrementAndGet();
+    }
+
+    /** The reads that were counted since the last call. */
+    public int takeReads() {
+        return reads.getAndSet(0);
     }
 
     /** Asks the state machine of an open replica, or the stored state of a closed one. */

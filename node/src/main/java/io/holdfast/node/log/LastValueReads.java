@@ -41,6 +41,7 @@ final class LastValueReads {
         PartitionReplica replica = reads.replica(group);
         CompletableFuture<Void> fresh;
         if (token == null) {
+            Reads.countUse(context, replica, request.getConsistency());
             fresh = reads.fresh(replica, request.getConsistency(), deadline);
         } else if (token.asOf() > replica.stableOffset()) { // the first page came from a replica that was ahead
             fresh = reads.fresh(replica, ReadConsistency.getDefaultInstance(), deadline);

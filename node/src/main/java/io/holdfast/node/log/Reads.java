@@ -115,6 +115,13 @@ public final class Reads {
         }
     }
 
+    /** Call it for a read that does not wait for new records. Such reads of clients keep the partition active, on any replica. */
+    static void countUse(RequestContext context, PartitionReplica replica, ReadConsistency consistency) {
+        if (!context.principal().isNode() && !consistency.hasAny() && !consistency.hasSessionToken()) {
+            replica.countRead();
+        }
+    }
+
     /** Completes when the replica is as fresh as the request demands. */
     CompletableFuture<Void> fresh(PartitionReplica replica, ReadConsistency consistency, long deadline) {
         return switch (consistency.getModeCase()) {
@@ -248,11 +255,14 @@ public final class Reads {
     public CompletableFuture<ReadResponse> read(RequestContext context, GroupId group, ReadRequest request) {
         long deadline = context.deadlineNanos();
         PartitionReplica replica = replica(group);
+        long waitNanos = TimeUnit.SECONDS.toNanos(request.getWait().getSeconds())
+                + request.getWait().getNanos();
+        if (waitNanos <= 0) {
+            countUse(context, replica, request.getConsistency());
+        }
         return fresh(replica, request.getConsistency(), deadline).thenCompose(ok -> {
             Isolation isolation = Isolation.of(request.getUncommitted());
             long offset = startOffset(replica, request.getStart(), isolation);
-            long waitNanos = TimeUnit.SECONDS.toNanos(request.getWait().getSeconds())
-                    + request.getWait().getNanos();
             long until = request.hasUntilOffset() ? request.getUntilOffset() : Long.MAX_VALUE;
             if (waitNanos <= 0 || offset >= until) {
                 return slice(context, group, replica, request, offset);

@@ -23,6 +23,7 @@ import io.holdfast.storage.log.LogSlice;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.FindRecordsRequest;
 import io.holdfast.v1.FindRecordsResponse;
+import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.StreamConfig;
 import java.util.Arrays;
@@ -84,6 +85,7 @@ public final class StreamReads {
         private final StreamFilter filter;
         private final int recordsMax;
         private final int bytesMax;
+        private final boolean waits;
         private final long wakeNanos;
 
         Search(RequestContext context, FindRecordsRequest request, TopicRow topic, GroupId group) {
@@ -99,14 +101,19 @@ public final class StreamReads {
             bytesMax = reads.bytesMax(
                     ReadRequest.newBuilder().setBytesMax(request.getBytesMax()).build());
             long waitNanos = TimeUnit.MILLISECONDS.toNanos(Bounds.millis("wait", request.getWait(), 0, WAIT_MS_MAX));
+            waits = waitNanos > 0;
             wakeNanos = Math.min(System.nanoTime() + waitNanos, context.deadlineNanos() - EARLY_NANOS);
         }
 
-        /** Readers that only wait do not keep the partition from hibernating. */
+        /** Readers that wait for new records do not keep the partition from hibernating. */
         CompletableFuture<FindRecordsResponse> here() {
             PartitionReplica replica = reads.replica(group);
             CompletableFuture<FindRecordsResponse> result = new CompletableFuture<>();
-            return reads.linearizable(replica, replica.quietBarrier(), context.deadlineNanos())
+            if (!waits) {
+                Reads.countUse(context, replica, ReadConsistency.getDefaultInstance());
+            }
+            return reads.linearizable(
+                            replica, waits ? replica.quietBarrier() : replica.barrier(), context.deadlineNanos())
                     .thenComposeAsync(
                             ok -> {
                                 long from = reads.startOffset(replica, request.getStart(), Isolation.COMMITTED);

@@ -110,13 +110,14 @@ public final class Hibernation implements PartitionReplica.Activator {
         }
     }
 
-    /** Called when a peer asks this node to open its replica. */
+    /** Called when a peer asks this node to open its replica, or to keep it open. */
     public CompletableFuture<ActivatedGroup> onActivate(GroupId group) {
         PartitionReplica replica = state.replica(group);
         if (replica == null) {
             return CompletableFuture.completedFuture(ActivatedGroup.getDefaultInstance());
         }
         if (replica.isOpen()) {
+            replica.use();
             return CompletableFuture.completedFuture(activated(replica));
         }
         CompletableFuture<ActivatedGroup> result = new CompletableFuture<>();

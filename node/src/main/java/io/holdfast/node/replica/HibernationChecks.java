@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when groups hibernate, and repairs groups that are only partly open. A leader activates the replicas of members that do not answer.
  * A replica without a leader activates its group again. A hibernated group whose members must change is activated. A group that is written
- * to regularly stays active between the writes.
+ * to regularly stays active between the writes. A group stays active while clients read any of its replicas, and frequent reads activate it.
  *
  * <p>One thread, the reconciler's, which checks all replicas regularly.
  */
@@ -45,7 +45,10 @@ public final class HibernationChecks {
      */
     private static final long GIVE_UP_NANOS = 10_000_000_000L;
 
-    private static final int ACTIVATIONS_FOR_MEMBERS_MAX = 16;
+    /** So many reads between two checks of a hibernated replica cost about as much as its activation. */
+    private static final int FREQUENT_READS = 100;
+
+    private static final int ACTIVATIONS_MAX = 16;
 
     private final LocalReplicas replicas;
     private final ClusterState state;
@@ -100,7 +103,12 @@ public final class HibernationChecks {
         }
         leaderlessSince.remove(group);
         hopelessAt.remove(group);
+        boolean wasRead = replica.takeReads() > 0;
         if (!handle.isReadyLeader()) {
+            int leader = handle.leaderNode();
+            if (wasRead && mayHibernate(replica) && leader != 0 && leader != state.nodeId()) {
+                activateOthersLater(group, Set.of(leader), now); // the leader counts that as use
+            }
             return;
         }
         Set<Integer> missing = new HashSet<>(handle.silentMembers());
@@ -110,12 +118,15 @@ public final class HibernationChecks {
         if (!missing.isEmpty()) {
             activateOthersLater(group, missing, now);
         } else if (wanted.isReached(handle.members())
-                && hibernateAfterNanos > 0
-                && !replica.hasSharedLog()
+                && mayHibernate(replica)
                 && isUnused(replica)
                 && replica.damage() == null) {
             hibernator.hibernate(replica);
         }
+    }
+
+    private boolean mayHibernate(PartitionReplica replica) {
+        return hibernateAfterNanos > 0 && !replica.hasSharedLog();
     }
 
     /** During a backlog of activations, the clients of an open group may only be waiting for their other partitions. */
@@ -136,11 +147,13 @@ public final class HibernationChecks {
                     e.getMessage());
         }
         List<Peer> members = replica.group().members();
+        // Reads work without an activation, so they leave the last places to writes.
+        boolean isReadOften =
+                replica.takeReads() >= FREQUENT_READS && replica.group().isMember() && replicas.openLoad() < CROWDED;
         if (!wanted.members().isEmpty()
                 && replica.damage() == null
-                && !wanted.isReached(members)
-                && isMineToActivate(wanted, members)
-                && activator.count() < ACTIVATIONS_FOR_MEMBERS_MAX) {
+                && (isReadOften || (!wanted.isReached(members) && isMineToActivate(wanted, members)))
+                && activator.count() < ACTIVATIONS_MAX) {
             activator.activate(replica);
         }
     }
