@@ -94,16 +94,19 @@ raft:
   checkpoint-entries: 20000
   # A partition also writes a checkpoint after this time, if anything has changed.
   checkpoint-interval: 60s
-  # Size of the Raft log's files. They contain the headers of entries, and the batches of an entry if these have at most
-  # 32 KiB together. The log is deleted by whole files.
+  # Size of the files of a Raft log that is not in a journal. They contain the headers of entries, and the batches of an entry if
+  # these have at most 32 KiB together. The log is deleted by whole files.
   log-segment-size: 1MiB
   # Number of entries before the last checkpoint that stay in the Raft log. A replica that is further behind copies a checkpoint.
-  # These entries keep copies of small batches even after their records are deleted: on a quiet partition, until the topic is
-  # deleted.
+  # Outside a journal, these entries keep copies of small batches even after their records are deleted: on a quiet partition, until
+  # the topic is deleted.
   log-entries-kept: 10000
+  # Whether the partitions on Ratis keep their Raft logs in one journal, with one flush for all. It needs feature level 4. A log moves
+  # there when its replica next opens, and never moves back. false: the other logs keep files of their own, which is much slower.
+  journal: false
 
 partitions:
-  # What replicates the partitions: ratis, a Raft log for each partition, or shared, a journal for many partitions of a node. Use shared
+  # What replicates the partitions: ratis, with threads for each active partition, or shared, with a few threads for all. Use shared
   # for hundreds of busy partitions. All nodes of a new cluster must have the same value. To change the engine
   # of a running cluster, use holdfast cluster engine. After that, nodes ignore this setting.
   # With shared, hibernate-after and open-max have no effect.
@@ -113,13 +116,13 @@ partitions:
   # Several loops need feature level 2, and each keeps up to 64 MiB of entries in the heap. After you lower the number, the other
   # loops keep their replicas.
   loops: 0
-  # For the shared engine: size of the entries that each journal keeps. A replica that is further behind copies a checkpoint. A restart
+  # Size of the entries that each journal keeps. A replica that is further behind copies a checkpoint. A restart
   # reads the whole journal. Under load, each journal can take twice this space. With the shared engine, raft.checkpoint-entries and
   # raft.log-* apply only to the metadata group.
   # Make the size larger than the records that arrive while a node restarts. If entries without a checkpoint reach four times this
-  # size, or 1 GiB if that is more, leaders refuse writes (OVERLOADED).
+  # size, or 1 GiB if that is more, leaders on the shared engine refuse writes (OVERLOADED).
   journal-size: 512MiB
-  # For the shared engine: after this time, no file of the journal has a record any more. So a deleted record stays there at most this
+  # After this time, no file of a journal has a record any more. So a deleted record stays there at most this
   # long. A replica that was away for more than half of this time may have to copy a checkpoint. At least 5m.
   # A stopped replica keeps its last records until it is replaced or its topic is deleted.
   journal-retention: 24h
@@ -128,7 +131,7 @@ partitions:
   # regularly stays active between the writes if they are at most ten times as far apart. 0s: never.
   hibernate-after: 30s
   # Number of partitions that can be active on this node at the same time. The node refuses further ones (OVERLOADED) until
-  # others hibernate. Each active partition has a buffer of limits.batch-size. 0: as many as have room for their buffers in
+  # others hibernate. Outside a journal, each has a buffer of limits.batch-size. 0: as many as have room for their buffers in
   # half of the JVM's direct memory, at most one for each MiB of heap, and at most 4,096.
   open-max: 0
 

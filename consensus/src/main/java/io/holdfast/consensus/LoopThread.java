@@ -12,8 +12,8 @@ public final class LoopThread extends FastThreadLocalThread {
     private final Executor workers;
 
     /** @param workers run what could block */
-    public LoopThread(Runnable loop, Executor workers) {
-        super(loop, "partition-loop");
+    public LoopThread(String name, Runnable loop, Executor workers) {
+        super(loop, name);
         this.workers = workers;
     }
 

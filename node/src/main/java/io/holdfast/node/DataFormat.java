@@ -82,6 +82,11 @@ final class DataFormat {
         }
     }
 
+    /** Whether earlier versions refuse the directory, so that it may have files of this level. */
+    synchronized boolean supports(int wanted) {
+        return level >= wanted;
+    }
+
     private synchronized void rename(int higher) {
         if (higher <= level) {
             return;

@@ -47,7 +47,15 @@ final class GroupEvents implements GroupListener {
 
     @Override
     public void onDiskFailure(GroupId group, Throwable cause) {
-        onFatal.accept("a disk operation failed in " + group + ": " + cause.getMessage()
+        stop("a disk operation failed in " + group, cause);
+    }
+
+    void onJournalFailure(Throwable cause) {
+        stop("the journal of the partitions failed", cause);
+    }
+
+    private void stop(String what, Throwable cause) {
+        onFatal.accept(what + ": " + cause.getMessage()
                 + ". It is unknown which data reached the disk, so this process stops. The other replicas have everything"
                 + " that was acknowledged");
     }

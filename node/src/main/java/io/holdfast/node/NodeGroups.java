@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionComponents;
@@ -12,9 +13,9 @@ import io.holdfast.consensus.partition.PayloadReaders;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
 import io.holdfast.consensus.raft.ClosedLog;
-import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.ratis.RatisMember;
 import io.holdfast.consensus.ratis.host.RatisHost;
+import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.internal.v1.NodeRow;
@@ -41,6 +42,8 @@ import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.replica.ReplicaSeals;
 import io.holdfast.record.WallClock;
+import io.holdfast.storage.journal.JournalHealth;
+import io.holdfast.storage.journal.JournalSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +59,8 @@ final class NodeGroups {
     final ImagePolicies policies;
     final PartitionHost partitions;
     final LocalReplicas replicas;
-    final SharedEngine sharedEngine;
+    private final RatisHost raft;
+    private final SharedEngine sharedEngine;
     final ReplicaRecoveries recoveries;
     /** Not started yet. */
     final ReplicaReconciler reconciler;
@@ -81,7 +85,8 @@ final class NodeGroups {
                 steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
         TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
         boolean hasChangedEngine = formation.formation().getHasChangedEngine();
-        RatisHost raft = new RatisHost(
+        GroupEvents events = new GroupEvents(state, threads, onFatal);
+        raft = new RatisHost(
                 MetadataImage.peer(self),
                 state.clusterId(),
                 config.bindHost(),
@@ -90,14 +95,19 @@ final class NodeGroups {
                 config.raft(),
                 hasChangedEngine || state.formedWith() == PartitionEngine.PARTITION_ENGINE_RATIS,
                 raftTls,
-                base.memory);
+                base.memory,
+                new RatisJournal.Setup(
+                        JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
+                        () -> config.usesRaftJournal() && base.format.supports(FeatureLevel.FOURTH),
+                        events::onJournalFailure));
         steps.started("raft", raft);
         raft.refuse(base.identity::isRemoved);
         // Before the metadata group, whose elections would fill the log if a damaged journal ends the start.
-        sharedEngine = steps.started("shared engine", new SharedEngine(base, state, raft, raftTls, onFatal));
+        sharedEngine =
+                steps.started("shared engine", new SharedEngine(base, state, raft, raftTls, events::onJournalFailure));
         GroupHosts hosts =
                 new GroupHosts(raft, sharedEngine, state.formedWith(), hasChangedEngine, base.identity.replicas());
-        GroupEvents events = new GroupEvents(state, threads, onFatal);
+
         RemoteCheckpoints checkpoints = new RemoteCheckpoints(base.channels, addresses);
         metadata = new MetadataOpening(raft, base.identity, formation)
                 .open(
@@ -186,9 +196,15 @@ final class NodeGroups {
         }
     }
 
+    /** The journals of both engines. */
+    JournalHealth journals() {
+        JournalHealth ofRatis = raft.journalHealth();
+        return sharedEngine.journal().map(ofRatis::and).orElse(ofRatis);
+    }
+
     /** The Raft log of the metadata group in the data directory of a stopped node. */
     static ClosedLog metadataLog(Path data) {
-        return RatisHost.closedLog(data.resolve(DataFolders.RAFT), GroupId.METADATA);
+        return RatisHost.metadataLog(data.resolve(DataFolders.RAFT));
     }
 
     /** The address from the metadata. Before the node has metadata, the one from which that node has called, or the configured one. */

@@ -121,7 +121,7 @@ final class NodeServices {
         steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));
         MirrorServices.add(node, log, consumerGroups.mirrored());
-        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups.sharedEngine::journal));
+        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups::journals));
         steps.started(
                 "compaction",
                 new Compactor(

@@ -33,7 +33,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
     private final NodeFoundation base;
     private final ClusterState state;
     private final @Nullable TransportTls tls;
-    private final Consumer<String> onFatal;
+    private final Consumer<Throwable> onJournalFailure;
     private final JournalFolders folders;
     /** Connections of other nodes. They are closed with the host, so that these nodes connect to the next one. */
     private final Set<Channel> accepted = ConcurrentHashMap.newKeySet();
@@ -46,11 +46,11 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
             ClusterState state,
             RatisHost raft,
             @Nullable TransportTls tls,
-            Consumer<String> onFatal) {
+            Consumer<Throwable> onJournalFailure) {
         this.base = base;
         this.state = state;
         this.tls = tls;
-        this.onFatal = onFatal;
+        this.onJournalFailure = onJournalFailure;
         this.folders = new JournalFolders(base.data.resolve(DataFolders.JOURNAL));
         state.watch(this::passMetadata);
         raft.serve(SharedHosts.preamble(), this::accept);
@@ -73,9 +73,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                         tls.onOpened(channel, InetSocketAddress.createUnresolved(address, port));
                     }
                 },
-                failure -> onFatal.accept("the journal of the partitions failed: " + failure.getMessage()
-                        + ". It is unknown which data reached the disk, so this process stops. The other"
-                        + " replicas have everything that was acknowledged"));
+                onJournalFailure::accept);
         LoopAssignment choice =
                 new LoopAssignment(config.partitionLoops(), () -> state.image().supports(2));
         SharedHosts host = new SharedHosts(setup, folders, choice);
@@ -98,6 +96,9 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                     .toList());
             if (state.image().supports(FeatureLevel.SECOND)) {
                 host.writeLargeEntriesOnce();
+            }
+            if (base.format.supports(FeatureLevel.FOURTH)) {
+                host.recordEnds();
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.InlineApplier;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.GroupFailure.Reason;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,9 +118,9 @@ final class Application {
         }
 
         @Override
-        public boolean tryApply() {
+        public boolean tryApply(BooleanSupplier hasTime) {
             for (; applied < steps.size(); applied++) {
-                if (!applyAtOnce(steps.get(applied))) {
+                if (!hasTime.getAsBoolean() || !applyAtOnce(steps.get(applied))) {
                     return false;
                 }
             }

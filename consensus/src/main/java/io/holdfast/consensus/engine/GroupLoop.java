@@ -2,6 +2,7 @@ package io.holdfast.consensus.engine;
 
 import io.holdfast.consensus.AwakeClock;
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.InlineApplier;
 import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.engine.member.Message;
@@ -100,7 +101,7 @@ final class GroupLoop implements Closeable {
         this.timing = timing;
         this.links = links;
         this.smallPortions = smallPortions;
-        this.thread = new LoopThread(this::run, callers);
+        this.thread = new LoopThread("partition-loop", this::run, callers);
         this.upkeep = upkeep;
         this.onDiskFailure = onDiskFailure;
         this.callers = callers;

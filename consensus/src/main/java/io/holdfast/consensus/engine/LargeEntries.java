@@ -10,12 +10,6 @@ import java.util.concurrent.Executor;
  * the rest ({@link HeldEntries}).
  */
 final class LargeEntries {
-    /**
-     * The smallest payload that is written once. The further flush of a growing file takes about 0.27 ms, and so does writing this many bytes
-     * to the journal.
-     */
-    static final int PAYLOAD_BYTES_MIN = 128 << 10;
-
     /** The files of different partitions are flushed side by side. */
     static final int THREADS = 4;
 

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.InlineApplier;
 import io.holdfast.consensus.engine.MessageFormat.Addressed;
 import io.holdfast.consensus.engine.member.Message.Leading;
 import io.holdfast.consensus.raft.GroupId;

@@ -209,6 +209,11 @@ final class SharedGroup implements ReplicatedGroup {
     }
 
     @Override
+    public int journalPayloadBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public EntryId logEnd() {
         GroupView now = view;
         return now == null ? closedState.end() : now.end();

@@ -3,17 +3,20 @@ package io.holdfast.consensus.engine;
 import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.raft.CheckpointQueue;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.raft.PayloadStore.Command;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.storage.journal.Journal;
+import io.holdfast.storage.journal.JournalHealth;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,11 +34,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs some replicas of this node in one {@link GroupLoop loop}, with one {@link Journal journal}. It owns their threads. Any thread.
  */
-final class SharedHost implements GroupHost, Closeable {
+final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
     /** More than processors, because a replica that waits for the disk holds up its thread. */
     private static final int APPLY_THREADS = 2 + 2 * Runtime.getRuntime().availableProcessors();
 
@@ -52,7 +56,7 @@ final class SharedHost implements GroupHost, Closeable {
             new CheckpointQueue(checkpointThreads, System::nanoTime, LockSupport::parkNanos);
     private final ExecutorService payloadThreads =
             Executors.newFixedThreadPool(LargeEntries.THREADS, new DefaultThreadFactory("partition-payloads", true));
-    private final LargeEntries large = new LargeEntries(LargeEntries.PAYLOAD_BYTES_MIN, payloadThreads);
+    private final LargeEntries large = new LargeEntries(PayloadStore.WRITTEN_ONCE_BYTES_MIN, payloadThreads);
     private final ExecutorService events =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("partition-events", true));
     /** The groups that have a log here. */
@@ -128,8 +132,14 @@ final class SharedHost implements GroupHost, Closeable {
         return loop;
     }
 
-    Journal journal() {
+    @Override
+    public Journal journal() {
         return journal;
+    }
+
+    @Override
+    public <T> T ask(Function<Journal, T> question) throws IOException {
+        return loop.call(() -> question.apply(journal));
     }
 
     NodeLinks links() {

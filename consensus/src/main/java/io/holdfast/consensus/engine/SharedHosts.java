@@ -87,12 +87,17 @@ public final class SharedHosts implements GroupHost, Closeable {
     }
 
     public JournalHealth journalHealth() {
-        return new HostedJournals(hosts);
+        return new JournalHealth(hosts);
     }
 
     /** From now on, large entries are written once. Call it only at feature level 2: earlier versions cannot read such a journal. */
     public void writeLargeEntriesOnce() {
         hosts.forEach(SharedHost::writeLargeEntriesOnce);
+    }
+
+    /** See {@link io.holdfast.storage.journal.Journal#recordEnds}. */
+    public void recordEnds() {
+        hosts.forEach(host -> host.journal().recordEnds());
     }
 
     @Override

@@ -55,11 +55,9 @@ public final class PartitionHost {
     private final PartitionSettings settings;
     private final MemoryShare nodeBudget;
     private final DamagedLogs damagedLogs;
-    private final Tuning forOwnLogs;
-    private final Tuning forSharedLog;
-
-    /** What differs between the engines. */
-    private record Tuning(LogSettings log, EntryPacing pacing) {}
+    private final LogSettings logSettings;
+    private final EntryPacing forOwnFiles;
+    private final EntryPacing forJournals;
 
     /**
      * @param folder holds the logs of all partitions
@@ -92,12 +90,9 @@ public final class PartitionHost {
         this.clockMs = clockMs;
         this.settings = settings;
         this.nodeBudget = settings.proposals();
-        this.forOwnLogs = new Tuning(
-                new LogSettings(settings.segmentBytesMax(), new WriteBuffers(0)),
-                EntryPacing.ofThisMachine(Timer.of(timer)));
-        this.forSharedLog = new Tuning(
-                new LogSettings(settings.segmentBytesMax(), new WriteBuffers(BUFFERED_SEGMENTS_MAX)),
-                EntryPacing.unlimited(Timer.of(timer)));
+        this.logSettings = new LogSettings(settings.segmentBytesMax(), new WriteBuffers(BUFFERED_SEGMENTS_MAX));
+        this.forOwnFiles = EntryPacing.ofThisMachine(Timer.of(timer));
+        this.forJournals = EntryPacing.unlimited(Timer.of(timer));
         DurableDirectory.create(folder);
         this.damagedLogs = new DamagedLogs(folder.resolveSibling("damaged"), clockMs);
     }
@@ -138,8 +133,8 @@ public final class PartitionHost {
                 clockMs,
                 activator,
                 new ReplicaWrites.Resources(
-                        tuning(groups.hasSharedLog()).pacing,
-                        new EntryEncoder(clockMs, System::nanoTime, groups.hasSharedLog()),
+                        forJournals,
+                        new EntryEncoder(clockMs, System::nanoTime),
                         settings.entryBytesMax(),
                         MemoryShare.of(settings.partitionBytesInFlightMax()),
                         nodeBudget),
@@ -147,15 +142,11 @@ public final class PartitionHost {
                 reason -> listener.onDamage(group, reason));
     }
 
-    private Tuning tuning(boolean hasSharedLog) {
-        return hasSharedLog ? forSharedLog : forOwnLogs;
-    }
-
     HibernatedLog hibernatedLog(GroupId group) throws IOException {
         return new HibernatedLog(
                 paths(group),
                 new LogIdentity(group.topicId(), group.partition()),
-                forOwnLogs.log, // it is only read
+                logSettings,
                 new CheckpointRows(tables, group));
     }
 
@@ -166,6 +157,8 @@ public final class PartitionHost {
         try {
             PartitionMachine machine = machine(replica, replica.ends());
             replica.group().open(peers, machine);
+            int inJournal = replica.group().journalPayloadBytesMax();
+            replica.entries().useLog(inJournal > 0 ? forJournals : forOwnFiles, inJournal);
             replica.opened(machine);
         } catch (IOException | RuntimeException e) {
             replica.failed(e.getMessage() == null ? e.toString() : e.getMessage());
@@ -181,7 +174,7 @@ public final class PartitionHost {
         return new PartitionMachine(
                 group,
                 paths,
-                tuning(replica.hasSharedLog()).log,
+                logSettings,
                 ends,
                 replica.newRecords(),
                 payloadReaders,
@@ -262,7 +255,6 @@ public final class PartitionHost {
         ByteString members = ByteString.copyFrom(to.adopt(handle.group(), state));
         rows.store(checkpoint.toBuilder().setMembers(members).build(), new Update());
         handle.continueOn(to, state);
-        replica.entries().changeEngine(tuning(to.hasSharedLog()).pacing, to.hasSharedLog());
     }
 
     /**

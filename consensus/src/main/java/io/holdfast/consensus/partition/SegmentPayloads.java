@@ -51,7 +51,8 @@ final class SegmentPayloads implements PayloadStore {
         sameLog.lock();
         try {
             for (Command command : commands) {
-                ByteBuffer payload = CommandBytes.payload(command.bytes());
+                ByteBuffer payload =
+                        command.beside().hasRemaining() ? command.beside() : CommandBytes.payload(command.bytes());
                 if (payload.hasRemaining() && command.id().index() > openedAt) {
                     log.get().writeAhead(PartitionMachine.frame(command.id()), payload);
                 }

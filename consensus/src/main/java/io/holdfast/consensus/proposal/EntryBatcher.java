@@ -90,10 +90,10 @@ public final class EntryBatcher implements EntryProposer {
         sources.add(source);
     }
 
-    /** Called while the replica is closed. A permit of the earlier pacing that is not returned expires there. */
-    public void changeEngine(EntryPacing itsPacing, boolean hasSharedLog) {
+    /** Called when the replica opens, before it proposes. A permit of the earlier pacing that is not returned expires there. */
+    public void useLog(EntryPacing itsPacing, int journalPayloadBytesMax) {
         pacing = itsPacing;
-        encoder.setKeepsAll(hasSharedLog);
+        encoder.setJournalPayloadBytesMax(journalPayloadBytesMax);
     }
 
     // ---- appends
@@ -135,7 +135,7 @@ public final class EntryBatcher implements EntryProposer {
                 return false;
             }
         }
-        return encoder.keepsAll();
+        return encoder.hasJournal();
     }
 
     /** Makes appends wait from now on. */

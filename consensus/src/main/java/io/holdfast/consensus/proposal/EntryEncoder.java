@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the entries of a partition. The bytes of small batches are written to the Raft log as well as to the segment, which costs less
- * than a second flush. If a partition appends more than {@link #KEPT_BYTES_PER_SECOND}, its batches are written only to the segment,
+ * than a second flush. If a partition without a journal appends more than {@link #KEPT_BYTES_PER_SECOND}, its batches are written only to the segment,
  * because fewer and larger entries are then more efficient (docs/design/log.md). Any thread.
  */
 public final class EntryEncoder {
@@ -27,7 +27,9 @@ public final class EntryEncoder {
 
     private final LongSupplier clockMs;
     private final LongSupplier nanos;
-    private volatile boolean keepsAll;
+    /** 0 if the Raft log has files of its own. */
+    private volatile int journalPayloadBytesMax;
+
     private volatile Supplier<@Nullable StreamRules> streamRules = () -> null;
     /** Time at which all bytes appended so far would have been written at exactly that rate. */
     private long doneNanos;
@@ -35,18 +37,16 @@ public final class EntryEncoder {
     /**
      * @param clockMs the leader's wall clock
      * @param nanos a monotonic clock
-     * @param keepsAll whether the Raft log keeps the bytes of all batches, whatever their size and rate
      */
-    public EntryEncoder(LongSupplier clockMs, LongSupplier nanos, boolean keepsAll) {
-        this.keepsAll = keepsAll;
+    public EntryEncoder(LongSupplier clockMs, LongSupplier nanos) {
         this.clockMs = clockMs;
         this.nanos = nanos;
         this.doneNanos = nanos.getAsLong() - PATIENCE_NANOS;
     }
 
     /** Whether the entries go to a log that all partitions share. */
-    boolean keepsAll() {
-        return keepsAll;
+    boolean hasJournal() {
+        return journalPayloadBytesMax > 0;
     }
 
     /**
@@ -89,7 +89,7 @@ public final class EntryEncoder {
     }
 
     private boolean isKept(int bytes) {
-        return keepsAll ? bytes > 0 : isSmallAndSlow(bytes);
+        return hasJournal() ? bytes > 0 && bytes <= journalPayloadBytesMax : isSmallAndSlow(bytes);
     }
 
     private synchronized boolean isSmallAndSlow(int bytes) {
@@ -126,8 +126,9 @@ public final class EntryEncoder {
         return all.flip();
     }
 
-    void setKeepsAll(boolean all) {
-        keepsAll = all;
+    /** See {@link io.holdfast.consensus.raft.ReplicatedGroup#journalPayloadBytesMax}. */
+    void setJournalPayloadBytesMax(int bytes) {
+        journalPayloadBytesMax = bytes;
     }
 
     /** @param rules null unless the topic is a stream */

@@ -135,6 +135,11 @@ public final class MovableGroup implements ReplicatedGroup {
     }
 
     @Override
+    public int journalPayloadBytesMax() {
+        return current.journalPayloadBytesMax();
+    }
+
+    @Override
     public EntryId logEnd() {
         return current.logEnd();
     }

@@ -10,8 +10,22 @@ import org.jspecify.annotations.Nullable;
  * its payload if the payload was stored here. Any thread; one at a time stores and truncates.
  */
 public interface PayloadStore {
-    /** An entry with its whole command. */
-    record Command(EntryId id, ByteBuffer bytes) {}
+    /**
+     * The smallest payload that is written once, here and not in a journal too. The further flush of a growing file takes about 0.27 ms, and so
+     * does writing this many bytes to the journal.
+     */
+    int WRITTEN_ONCE_BYTES_MIN = 128 << 10;
+
+    /**
+     * An entry with its command and its payload.
+     *
+     * @param beside the payload; empty if the command includes it
+     */
+    record Command(EntryId id, ByteBuffer bytes, ByteBuffer beside) {
+        public Command(EntryId id, ByteBuffer bytes) {
+            this(id, bytes, NewEntry.IN_COMMAND);
+        }
+    }
 
     /** The command without its payload; null if the payload has fewer than so many bytes. Uses no disk. */
     @Nullable

@@ -85,6 +85,12 @@ public interface ReplicatedGroup {
     EntryId logEnd();
 
     /**
+     * The largest payload that the command of an entry should include, if the open replica has its log in a journal. Then {@link #propose}
+     * uses no disk, and the entries of many groups share a flush. 0 if the log has files of its own.
+     */
+    int journalPayloadBytesMax();
+
+    /**
      * Proposes an entry on the calling thread. When the method returns, the leader's log contains the entry or the proposal was refused.
      * Proposals of one thread therefore keep their order. The future completes with the result of {@link GroupMachine#apply}, or fails with
      * a {@link GroupFailure}.

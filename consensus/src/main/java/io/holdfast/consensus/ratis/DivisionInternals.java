@@ -74,12 +74,21 @@ public final class DivisionInternals {
         }
     }
 
-    /** Lets the thread that applies entries sleep until it has work. */
+    /** Lets the thread that applies entries sleep until it has work that no {@link LoopTurn} does. */
     public static void stopPolling(RaftServer.Division division) {
         Object updater = updater(division);
         AwaitForSignal old = (AwaitForSignal) RatisMember.UPDATER_SIGNAL.get(updater);
-        RatisMember.UPDATER_SIGNAL.set(updater, new ApplySignal());
+        ApplySignal signal = new ApplySignal();
+        RatisMember.UPDATER_SIGNAL.set(updater, signal);
+        if (division.getRaftLog() instanceof JournalLog log) {
+            log.whenCommitted(new CommittedEntries(division, log, updater, signal)::added);
+        }
         old.signal();
+    }
+
+    /** Whether the leader waits for a follower to catch up, which is to take over. */
+    public static boolean isHandingOver(RaftServer.Division leader) {
+        return (Boolean) RatisMember.DIVISION_IS_HANDING_OVER.call(leader);
     }
 
     /** For a commit index that was raised in the log, without Ratis' server. */

@@ -1,8 +1,11 @@
 package io.holdfast.consensus.ratis;
 
 import io.holdfast.consensus.raft.NewEntry;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry on its way into Ratis. The command goes into the Raft log; Ratis passes the payload to the state machine instead. It records
@@ -31,9 +34,31 @@ public final class ProposedMessage implements Message {
         return command;
     }
 
-    /** What the state machine writes; empty if the entry has no payload. */
-    ByteString payload() {
-        return payload;
+    boolean hasPayload() {
+        return !payload.isEmpty();
+    }
+
+    /** The entry with all of its payload, of which a leader's Ratis may have seen only a {@linkplain #shownPayload part}. */
+    public static LogEntryProto whole(LogEntryProto entry, @Nullable TransactionContext context) {
+        if (context == null
+                || !(context.getStateMachineContext() instanceof ProposedMessage proposed)
+                || proposed.payload.size() <= proposed.shownBytesMax) {
+            return entry;
+        }
+        LogEntryProto.Builder whole = entry.toBuilder();
+        whole.getStateMachineLogEntryBuilder().getStateMachineEntryBuilder().setStateMachineData(proposed.payload);
+        return whole.build();
+    }
+
+    /** The payload of an entry, or {@link #IN_COMMAND}. Empty if it has none, or if only the state machine has it. */
+    static ByteString dataOf(LogEntryProto entry) {
+        return entry.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData();
+    }
+
+    /** The payload that travels beside the command of an entry; empty if there is none. */
+    public static ByteString payloadBeside(LogEntryProto entry) {
+        ByteString data = dataOf(entry);
+        return data.equals(IN_COMMAND) ? ByteString.EMPTY : data;
     }
 
     /**

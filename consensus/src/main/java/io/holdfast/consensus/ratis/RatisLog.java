@@ -3,15 +3,14 @@ package io.holdfast.consensus.ratis;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 
-/** The log of a Ratis group. Ratis opens it only after the state machine, so the machine reads the files before that. */
-record RatisLog(Path folder, RaftServer server, RaftGroupId group) implements EntryLog {
+/** The log of a Ratis group. Ratis opens it only after the state machine, so the machine reads the stored entries before that. */
+record RatisLog(LogStore store, RaftServer server, RaftGroupId group) implements EntryLog {
     @Override
     public void forEachAfter(long index, Visitor visitor) throws IOException {
-        new ClosedRatisLog(folder).forEachAfter(index, visitor);
+        new ClosedRatisLog(store::forEachStoredAfter).forEachAfter(index, visitor);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.ratis.files.KnownMembers;
 import io.holdfast.consensus.ratis.files.KnownVote;
-import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.FlushedMark;
 import io.holdfast.storage.log.PayloadGoneException;
@@ -47,14 +46,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a {@link GroupMachine} on Ratis, which calls this class from its own threads. Checkpoints of the machine are Ratis' snapshots.
  *
- * <p>Ratis writes the payloads of entries through {@code write}, {@code read} and {@code truncate} of its DataApi. The Raft log itself has
- * only the commands. An entry enters the log after its payload is on disk.
+ * <p>A log in Ratis' files writes the payloads of entries through {@code write}, {@code read} and {@code truncate} of its DataApi, and has
+ * only the commands. An entry enters that log after its payload is on disk. A {@link JournalLog} only reads through the DataApi.
  */
 public final class RatisMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisMachine.class);
 
     private final GroupMachine machine;
     private final UnappliedEntries unapplied;
+    private final LogStore store;
     /** The leader's request to copy a checkpoint. Set until the copy has failed or a leader has asked for its result. */
     private volatile @Nullable TermIndex toldToInstall;
 
@@ -65,10 +65,18 @@ public final class RatisMachine extends BaseStateMachine {
 
     /** Null while Ratis caches the applied entries. */
     private volatile @Nullable RaftLogBase uncachedLog;
+    /** Null if the log is in Ratis' files. */
+    private volatile @Nullable JournalLog journalLog;
 
-    public RatisMachine(GroupMachine machine, UnappliedEntries unapplied) {
+    /** The result of the entry that {@link #tryApply} has applied, until Ratis asks for it. For the thread that applies. */
+    private @Nullable ByteBuffer earlyResult;
+
+    private volatile @Nullable Throwable earlyFailure;
+
+    public RatisMachine(GroupMachine machine, UnappliedEntries unapplied, LogStore store) {
         this.machine = machine;
         this.unapplied = unapplied;
+        this.store = store;
     }
 
     public static RatisMachine of(RaftServer.Division division) {
@@ -126,24 +134,19 @@ public final class RatisMachine extends BaseStateMachine {
         getLifeCycle()
                 .startAndTransition(
                         () -> {
-                            machine.open(new RatisLog(folder, server, getGroupId()));
-                            prepareLog(storage, folder);
+                            machine.open(new RatisLog(store, server, getGroupId()));
+                            prepareLog(server, storage, folder);
                         },
                         IOException.class);
     }
 
     /** Checks the stored members, and prepares the Raft log. Ratis opens the log only after this machine. */
-    private void prepareLog(RaftStorage storage, Path folder) throws IOException {
+    private void prepareLog(RaftServer server, RaftStorage storage, Path folder) throws IOException {
         EntryId checkpoint = machine.checkpointed();
         long checkpointIndex = checkpoint == null ? -1 : checkpoint.index();
         KnownMembers.check(storage, checkpointIndex);
         KnownMembers.copy(storage);
-        if (RaftLogFiles.prepare(folder, checkpointIndex)) {
-            LOG.warn(
-                    "{}: the Raft log ended before the checkpoint at {}, and starts again after it",
-                    machine.groupId(),
-                    checkpoint);
-        }
+        journalLog = store.open(server.getDivision(getGroupId()), machine);
         flushed = new FlushedMark(folder);
     }
 
@@ -169,6 +172,10 @@ public final class RatisMachine extends BaseStateMachine {
     public void close() throws IOException {
         closed = true;
         unapplied.close();
+        JournalLog inJournal = journalLog;
+        if (inJournal != null) {
+            inJournal.stopStoring();
+        }
         FlushedMark mark = flushed;
         if (mark != null) {
             mark.close();
@@ -186,7 +193,7 @@ public final class RatisMachine extends BaseStateMachine {
                 .setClientRequest(request)
                 .setStateMachineContext(message)
                 .setLogData(message.getContent());
-        if (!message.payload().isEmpty()) {
+        if (message.hasPayload()) {
             builder.setStateMachineData(message.shownPayload());
         }
         return builder.build();
@@ -209,9 +216,7 @@ public final class RatisMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<?> write(LogEntryProto entry, @Nullable TransactionContext context) {
-        ByteString data = context != null && context.getStateMachineContext() instanceof ProposedMessage proposed
-                ? proposed.payload()
-                : entry.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData();
+        ByteString data = ProposedMessage.dataOf(ProposedMessage.whole(entry, context));
         return machine.write(
                 id(entry),
                 command(entry),
@@ -252,12 +257,33 @@ public final class RatisMachine extends BaseStateMachine {
             throw new IllegalStateException("a committed transaction has no entry");
         }
         unapplied.removeUpTo(entry.getIndex());
+        JournalLog inJournal = journalLog;
+        if (inJournal != null) {
+            inJournal.applied(entry.getIndex());
+        }
         RaftLogBase log = uncachedLog;
         if (log != null) {
             FileEntries.forget(log, TermIndex.valueOf(entry));
         }
-        return CompletableFuture.completedFuture(
-                Message.valueOf(RaftBytes.of(machine.apply(id(entry), command(entry)))));
+        Throwable failure = earlyFailure;
+        if (failure != null) {
+            throw new IllegalStateException(failure.getMessage(), failure);
+        }
+        ByteBuffer result = earlyResult != null ? earlyResult : machine.apply(id(entry), command(entry));
+        earlyResult = null;
+        return CompletableFuture.completedFuture(Message.valueOf(RaftBytes.of(result)));
+    }
+
+    /** Applies the next entry unless it could block. If so, the same thread must then pass the entry through Ratis. */
+    boolean tryApply(LogEntryProto entry) {
+        boolean mayApply = entry.hasStateMachineLogEntry() && earlyFailure == null;
+        earlyResult = mayApply ? machine.tryApply(id(entry), command(entry)) : null;
+        return earlyResult != null;
+    }
+
+    /** An entry may be applied in part. So Ratis' thread must not repeat it, but close the group. */
+    void failNextApply(Throwable cause) {
+        earlyFailure = cause;
     }
 
     @Override

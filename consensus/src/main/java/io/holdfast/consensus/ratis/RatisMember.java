@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +30,24 @@ public enum RatisMember {
     DIVISION_THREAD_GROUP("server.impl.RaftServerImpl", field("threadGroup")),
     DIVISION_ROLE("server.impl.RaftServerImpl", field("role")),
     DIVISION_STATE("server.impl.RaftServerImpl", field("state")),
+    DIVISION_TRANSACTION(
+            "server.impl.RaftServerImpl", method("getTransactionContext", LogEntryProto.class, Boolean.class)),
+    DIVISION_FLUSHED("server.impl.RaftServerImpl", method("submitUpdateCommitEvent")),
+    DIVISION_TRUNCATED("server.impl.RaftServerImpl", method("notifyTruncatedLogEntry", LogEntryProto.class)),
+    DIVISION_APPLY("server.impl.RaftServerImpl", method("applyLogToStateMachine", LogEntryProto.class)),
+    DIVISION_IS_HANDING_OVER("server.impl.RaftServerImpl", method("isSteppingDown")),
+    ROLE_LEADER("server.impl.RoleInfo", method("getLeaderState")),
+    LEADER_IS_RUNNING("server.impl.LeaderStateImpl", method("isRunning")),
+    LEADER_UPDATE_COMMIT("server.impl.LeaderStateImpl", method("updateCommit")),
+    STATE_LOG("server.impl.ServerState", field("log")),
+    STATE_SET_MEMBERS("server.impl.ServerState", method("setRaftConf", LogEntryProto.class)),
     ROLE_START("server.impl.RoleInfo", field("transitionTime")),
     STATE_UPDATER("server.impl.ServerState", field("stateMachineUpdater")),
     STATE_CONFIGURATIONS("server.impl.ServerState", field("configurationManager")),
     UPDATER_SIGNAL("server.impl.StateMachineUpdater", field("awaitForSignal")),
+    UPDATER_APPLIED("server.impl.StateMachineUpdater", field("appliedIndex")),
+    UPDATER_NOTIFY_APPLIED("server.impl.StateMachineUpdater", method("notifyAppliedIndex", long.class)),
+    UPDATER_IS_CHECKPOINT_DUE("server.impl.StateMachineUpdater", method("shouldTakeSnapshot")),
     CONFIGURATIONS_BY_INDEX("server.impl.ConfigurationManager", field("configurations")),
     ENTRY_ID_CACHE("server.protocol.TermIndex$Impl", field("CACHE")),
     CACHE_CONTENT("util.BiWeakValueCache", field("map"));

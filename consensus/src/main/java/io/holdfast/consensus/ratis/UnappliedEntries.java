@@ -61,7 +61,7 @@ public final class UnappliedEntries {
         }
     }
 
-    synchronized void removeFrom(long index) {
+    public synchronized void removeFrom(long index) {
         remove(byIndex.tailMap(index, true));
     }
 

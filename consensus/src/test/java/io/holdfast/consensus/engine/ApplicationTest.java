@@ -3,6 +3,7 @@ package io.holdfast.consensus.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.InlineApplier;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.journal.GroupLog;

@@ -57,7 +57,7 @@ class EntryBatcherTest {
             1 << 20,
             budget,
             MemoryShare.of(1 << 20),
-            new EntryEncoder(() -> 0, () -> 0, false));
+            new EntryEncoder(() -> 0, () -> 0));
     private final Commands commands = new Commands();
 
     EntryBatcherTest() {
@@ -167,7 +167,7 @@ class EntryBatcherTest {
     @Test
     void shouldLeaveTheDecisionOfACommandToTheWorkersOfALoop() throws Exception {
         List<Runnable> workers = new ArrayList<>();
-        batcher.changeEngine(EntryPacing.unlimited((task, delay) -> schedule(task)), true);
+        batcher.useLog(EntryPacing.unlimited((task, delay) -> schedule(task)), Integer.MAX_VALUE);
         batcher.release();
         batcher.append(batch(0));
         batcher.append(batch(1));
@@ -189,7 +189,7 @@ class EntryBatcherTest {
         PartitionReply reply = PartitionReply.newBuilder()
                 .addBatches(BatchReply.getDefaultInstance())
                 .build();
-        Thread loop = new LoopThread(() -> replies.get(entry).complete(reply), workers::add);
+        Thread loop = new LoopThread("loop", () -> replies.get(entry).complete(reply), workers::add);
         loop.start();
         loop.join();
     }
@@ -273,7 +273,7 @@ class EntryBatcherTest {
 
     @Test
     void shouldNotOnlyQueueAnAppendThatDecidesACommand() {
-        batcher.changeEngine(EntryPacing.unlimited((task, delay) -> schedule(task)), true);
+        batcher.useLog(EntryPacing.unlimited((task, delay) -> schedule(task)), Integer.MAX_VALUE);
         assertThat(batcher.onlyQueues()).isTrue();
 
         commands.awaitsAppends = true;

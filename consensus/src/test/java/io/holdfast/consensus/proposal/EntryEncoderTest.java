@@ -24,7 +24,7 @@ class EntryEncoderTest {
     private static final Proposal COMMAND =
             new Proposal(ComponentCommand.newBuilder().setComponent(1).build(), (reply, failure) -> {});
 
-    private final EntryEncoder encoder = new EntryEncoder(() -> 7, () -> now, false);
+    private final EntryEncoder encoder = new EntryEncoder(() -> 7, () -> now);
 
     @Test
     void shouldKeepASmallPayloadInTheCommand() throws Exception {
@@ -108,7 +108,8 @@ class EntryEncoderTest {
     /** The shared engine has no other place for them. */
     @Test
     void shouldPutAllBatchesIntoTheCommandIfTheLogKeepsThem() throws Exception {
-        EntryEncoder keeping = new EntryEncoder(() -> 7, () -> now, true);
+        EntryEncoder keeping = new EntryEncoder(() -> 7, () -> now);
+        keeping.setJournalPayloadBytesMax(Integer.MAX_VALUE);
         BatchAppend large = batch("x".repeat(2 * EntryEncoder.KEPT_BYTES_MAX), Terms.NONE);
 
         NewEntry appended = keeping.encode(List.of(large), List.of());

@@ -11,6 +11,8 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
+import io.holdfast.consensus.ratis.journal.RatisJournal;
+import io.holdfast.storage.journal.JournalSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,7 +83,17 @@ public final class RaftTrio implements Closeable {
         for (Peer peer : peers) {
             int port = Integer.parseInt(peer.address().substring(peer.address().indexOf(':') + 1));
             RatisHost host = new RatisHost(
-                    peer, "", "127.0.0.1", port, folder.resolve("node-" + peer.nodeId()), settings, true, null, memory);
+                    peer,
+                    "",
+                    "127.0.0.1",
+                    port,
+                    folder.resolve("node-" + peer.nodeId()),
+                    settings,
+                    true,
+                    null,
+                    memory,
+                    new RatisJournal.Setup(
+                            JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), () -> false, failure -> {}));
             host.start();
             ReplicatedGroup replica = host.closed(group, ClosedState.neverOpened(peers));
             AtomicReference<@Nullable EntryId> disk = new AtomicReference<>();

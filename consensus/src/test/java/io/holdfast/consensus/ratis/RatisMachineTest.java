@@ -24,7 +24,7 @@ class RatisMachineTest {
     private final List<String> steps = new ArrayList<>();
     private final Machine machine = new Machine(steps);
     private final RatisMachine ratis =
-            new RatisMachine(machine, new UnappliedEntries(MemoryShare.of(1), new AtomicLong()));
+            new RatisMachine(machine, new UnappliedEntries(MemoryShare.of(1), new AtomicLong()), null);
 
     /** An appender can read a segment while it is rewritten. That is no reason to stop. */
     @Test

@@ -50,6 +50,7 @@ public record NodeConfig(
         long copyBytesPerSecond,
         RaftSettings raft,
         Duration checkpointInterval,
+        boolean usesRaftJournal,
         PartitionEngine partitionEngine,
         int partitionLoops,
         long journalBytes,
@@ -208,6 +209,7 @@ public record NodeConfig(
                 read.size(Setting.CLUSTER_COPY_RATE, 1 << 20, Integer.MAX_VALUE),
                 raft,
                 read.duration(Setting.RAFT_CHECKPOINT_INTERVAL),
+                read.isTrue(Setting.RAFT_JOURNAL),
                 engine(read),
                 partitionLoops(
                         read.integer(Setting.PARTITIONS_LOOPS, 0, JournalFolders.COUNT_MAX),

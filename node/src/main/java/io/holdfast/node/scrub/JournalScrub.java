@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One round of the scrub through the journal of the shared engine. It has damaged files replaced. For the thread of the {@link Scrubber}. */
+/** One round of the scrub through the journals. It has damaged files replaced. For the thread of the {@link Scrubber}. */
 final class JournalScrub {
     private static final Logger LOG = LoggerFactory.getLogger(JournalScrub.class);
     private static final long REPAIR_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);

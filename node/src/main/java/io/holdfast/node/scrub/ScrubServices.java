@@ -23,7 +23,6 @@ import io.holdfast.v1.StartScrubResponse;
 import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -38,9 +37,7 @@ public final class ScrubServices implements AutoCloseable {
     private final Scrubber scrubber;
     private final Future<?> reporting;
 
-    /** @param journal empty while the shared engine does not run */
-    public ScrubServices(
-            NodeContext node, NodeIdentity identity, StateTables tables, Supplier<Optional<JournalHealth>> journal)
+    public ScrubServices(NodeContext node, NodeIdentity identity, StateTables tables, Supplier<JournalHealth> journal)
             throws IOException {
         this.node = node;
         scrubber = new Scrubber(
@@ -55,8 +52,7 @@ public final class ScrubServices implements AutoCloseable {
                 () -> scrubber.status().finishedMs());
         registry.register("holdfast.scrub.checked.bytes", (Gauge<Long>)
                 () -> scrubber.status().bytesChecked());
-        LongSupplier damagedFiles =
-                () -> journal.get().map(JournalHealth::damagedFiles).orElse(0L);
+        LongSupplier damagedFiles = () -> journal.get().damagedFiles();
         registry.register("holdfast.journal.damaged.files", (Gauge<Long>) damagedFiles::getAsLong);
         JournalEvents events = new JournalEvents(node.state().nodeId(), damagedFiles, this::recordEvent);
         long intervalMs = EVENT_INTERVAL.toMillis();

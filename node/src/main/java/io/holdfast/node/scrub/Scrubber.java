@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,7 +35,7 @@ public final class Scrubber implements Closeable {
     private final ClusterState state;
     private final NodeIdentity identity;
     private final StateTables tables;
-    private final Supplier<Optional<JournalHealth>> journal;
+    private final Supplier<JournalHealth> journal;
     private final Duration interval;
     private final long bytesPerSecond;
     private final Object lock = new Object();
@@ -62,7 +61,6 @@ public final class Scrubber implements Closeable {
             List<JournalScrub.Damage> journal) {}
 
     /**
-     * @param journal empty while the shared engine does not run
      * @param interval time between the end of a round and the next one; zero to run only on request
      * @param bytesPerSecond speed of a regular round
      */
@@ -70,7 +68,7 @@ public final class Scrubber implements Closeable {
             ClusterState state,
             NodeIdentity identity,
             StateTables tables,
-            Supplier<Optional<JournalHealth>> journal,
+            Supplier<JournalHealth> journal,
             Duration interval,
             long bytesPerSecond)
             throws IOException {
@@ -164,12 +162,9 @@ public final class Scrubber implements Closeable {
         synchronized (lock) {
             status = new Status(true, 0, otherBytes, status.finishedMs, Map.of(), List.of());
         }
-        Optional<JournalHealth> running = journal.get();
-        if (running.isEmpty()) {
-            return 0;
-        }
+
         try {
-            JournalScrub scrub = new JournalScrub(running.get());
+            JournalScrub scrub = new JournalScrub(journal.get());
             long total = otherBytes + scrub.bytes();
             List<JournalScrub.Damage> found = scrub.run(PIECE_BYTES, bytes -> {
                 progress(status().bytesChecked + bytes, total, Map.of());

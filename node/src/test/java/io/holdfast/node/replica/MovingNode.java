@@ -22,6 +22,7 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
+import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionEngine;
@@ -92,7 +93,8 @@ public final class MovingNode implements Closeable {
                 new RaftSettings(ELECTION, ELECTION.multipliedBy(2), 1 << 20, 1 << 20, 1 << 20, 1 << 20),
                 false,
                 null,
-                MemoryBudget.ofThisHeap());
+                MemoryBudget.ofThisHeap(),
+                new RatisJournal.Setup(JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), () -> true, failure -> {}));
         hosts = new GroupHosts(new FailingHost(raft), new Shared(), formedWith, true, identity.replicas());
         PartitionHost partitions = partitions();
         replicas = new LocalReplicas(hosts, partitions, identity, state, openMax, new NoActivator());

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   VOTE      term (8)  length, or -1 for no vote (2)  name
  *   DELETE
  *   ENTRY_WITHOUT_PAYLOAD  as ENTRY
+ *   END       index (8)  term (8)
  * </pre>
  *
  * <p>The checksum of a batch includes the salt of the file, and everything after the checksum. Batches count up through all files. One
@@ -43,7 +44,8 @@ final class Batch {
         RESET,
         VOTE,
         DELETE,
-        ENTRY_WITHOUT_PAYLOAD;
+        ENTRY_WITHOUT_PAYLOAD,
+        END;
 
         private static final Kind[] ALL = values();
 
@@ -93,6 +95,10 @@ final class Batch {
 
     void reset(UUID group, long index, long term) {
         begin(Kind.RESET, group, 16).putLong(index).putLong(term);
+    }
+
+    void end(UUID group, long index, long term) {
+        begin(Kind.END, group, 16).putLong(index).putLong(term);
     }
 
     void vote(UUID group, long term, @Nullable String votedFor) {

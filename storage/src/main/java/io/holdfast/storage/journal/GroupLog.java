@@ -338,6 +338,13 @@ public final class GroupLog {
         batch.vote(group, term, votedFor);
     }
 
+    /** Writes where the log ends, so that a start notices if earlier files are lost whose entries no checkpoint has. */
+    void writeEnd(Batch batch) {
+        if (start != UNKNOWN) {
+            batch.end(group, last(), termAt(last()));
+        }
+    }
+
     // ---- recovery
 
     void replayEntry(
@@ -379,6 +386,13 @@ public final class GroupLog {
         replayTruncate(start + 1);
         start = index;
         startTerm = itsTerm;
+    }
+
+    void replayEnd(long index, long itsTerm) {
+        if (start == UNKNOWN) { // the entries up to here are in files that were dropped
+            start = index;
+            startTerm = itsTerm;
+        }
     }
 
     void replayVote(long newTerm, @Nullable String candidate) {

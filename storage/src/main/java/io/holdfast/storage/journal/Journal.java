@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The files are the only place where entries are until a checkpoint of their group has them. After that, followers that lag are served
  * from them, until {@link OldFiles} drops them. Each file begins with the votes of all groups, so no file needs an earlier one.
  *
- * <p>One thread at a time. It must not be interrupted, because that would close the files. After an I/O error, the journal accepts nothing
+ * <p>One thread at a time, but another may read flushed entries during a {@link #flush}.
+ * A thread must not be interrupted, because that would close the files. After an I/O error, the journal accepts nothing
  * any more, and the process must be replaced.
  */
 public final class Journal implements Closeable {
@@ -52,6 +53,8 @@ public final class Journal implements Closeable {
 
     /** Also after a start, because the last file may end with an incomplete batch. */
     private boolean beginsNewFile;
+
+    private volatile boolean recordsEnds;
 
     private @Nullable IOException failure;
 
@@ -212,6 +215,14 @@ public final class Journal implements Closeable {
         beginsNewFile = false;
         entriesInFile = 0;
         groups.values().forEach(log -> log.writeVote(batch));
+        if (recordsEnds) {
+            groups.values().forEach(log -> log.writeEnd(batch));
+        }
+    }
+
+    /** From now on, each new file also says where each log ends. Versions before feature level 4 cannot open the journal afterwards. Any thread. */
+    public void recordEnds() {
+        recordsEnds = true;
     }
 
     /** Number of the newest file; 0 if there is none. */

@@ -126,6 +126,7 @@ final class JournalRecovery {
                 case ENTRY, ENTRY_WITHOUT_PAYLOAD -> replayEntry(log, kind, records, file, position);
                 case TRUNCATE -> log.replayTruncate(records.getLong());
                 case RESET -> log.replayReset(records.getLong(), records.getLong());
+                case END -> log.replayEnd(records.getLong(), records.getLong());
                 case VOTE -> log.replayVote(records.getLong(), name(records));
                 case DELETE -> journal.replayDelete(group);
             }

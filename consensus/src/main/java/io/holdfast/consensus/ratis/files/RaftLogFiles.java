@@ -156,6 +156,15 @@ public final class RaftLogFiles {
         return last != null && last + 1 == next.firstIndex();
     }
 
+    public static boolean exist(Path group) throws IOException {
+        return !files(group).isEmpty();
+    }
+
+    /** Deletes the files of a log that has moved to the journal. */
+    public static void deleteAll(Path group) throws IOException {
+        delete(group, files(group));
+    }
+
     private static void delete(Path group, List<RaftLogFile> files) throws IOException {
         if (!files.isEmpty()) {
             for (RaftLogFile file : files) { // oldest first, so that the remaining log never has a gap

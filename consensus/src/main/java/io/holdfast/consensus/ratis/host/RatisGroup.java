@@ -8,15 +8,16 @@ import io.holdfast.consensus.raft.GroupFailure.Reason;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.DivisionInternals;
+import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RaftBytes;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
-import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.consensus.ratis.transport.TransportType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,8 +76,8 @@ final class RatisGroup implements ReplicatedGroup {
     /** The last entry on disk. The replica may have acknowledged entries that it had not applied when it was closed. */
     private EntryId endOnDisk() throws IOException {
         EntryId[] end = {logEnd()};
-        RaftLogFiles.forEachAfter(
-                host.folder(group), appliedIndex(), entry -> end[0] = new EntryId(entry.getTerm(), entry.getIndex()));
+        host.store(group)
+                .forEachAfter(appliedIndex(), entry -> end[0] = new EntryId(entry.getTerm(), entry.getIndex()));
         return end[0];
     }
 
@@ -232,6 +233,14 @@ final class RatisGroup implements ReplicatedGroup {
     }
 
     @Override
+    public int journalPayloadBytesMax() {
+        RaftServer.Division open = division;
+        return open != null && open.getRaftLog() instanceof JournalLog
+                ? Math.min(PayloadStore.WRITTEN_ONCE_BYTES_MIN - 1, host.entryBytesMax())
+                : 0;
+    }
+
+    @Override
     public CompletableFuture<ByteBuffer> propose(NewEntry entry) {
         ProposedMessage message = new ProposedMessage(entry, host.entryBytesMax());
         return answer(
@@ -242,7 +251,7 @@ final class RatisGroup implements ReplicatedGroup {
 
     @Override
     public EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException {
-        EntryId last = new ClosedRatisLog(host.folder(group)).forEachAfter(applied.index(), visitor);
+        EntryId last = new ClosedRatisLog(host.store(group)::forEachAfter).forEachAfter(applied.index(), visitor);
         return last.equals(EntryId.NONE) ? applied : last;
     }
 

@@ -16,15 +16,21 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.DivisionInternals;
+import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.LogLengths;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.holdfast.consensus.ratis.UnappliedEntries;
 import io.holdfast.consensus.ratis.files.RaftFolder;
+import io.holdfast.consensus.ratis.files.RaftLogFiles;
+import io.holdfast.consensus.ratis.journal.GroupLogStore;
+import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.consensus.ratis.transport.RaftTransport;
 import io.holdfast.consensus.ratis.transport.TransportSettings;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.ratis.transport.TransportType;
+import io.holdfast.storage.journal.JournalHealth;
+import io.holdfast.storage.journal.JournalSettings;
 import io.holdfast.storage.log.DurableDirectory;
 import io.netty.channel.Channel;
 import java.io.Closeable;
@@ -32,6 +38,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +84,10 @@ public final class RatisHost implements GroupHost, Closeable {
     private final MemoryShare entryMemory;
     private final AtomicLong committedEntryBytes = new AtomicLong();
     private final LogLengths lengths;
+    private final RatisJournal journal;
+    /** The open groups whose logs are in Ratis' files. Each has a write buffer. */
+    private final Set<GroupId> withFiles = ConcurrentHashMap.newKeySet();
+
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final Map<GroupId, StateMachine> machines = new ConcurrentHashMap<>();
@@ -90,7 +101,18 @@ public final class RatisHost implements GroupHost, Closeable {
 
     /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. It has its own budget. */
     public RatisHost(Peer self, String bindHost, int bindPort, Path storage, RaftSettings settings) throws IOException {
-        this(self, "", bindHost, bindPort, storage, settings, true, null, MemoryBudget.ofThisHeap());
+        this(
+                self,
+                "",
+                bindHost,
+                bindPort,
+                storage,
+                settings,
+                true,
+                null,
+                MemoryBudget.ofThisHeap(),
+                new RatisJournal.Setup(
+                        JournalSettings.ofSize(64 << 20, Duration.ofDays(1)), () -> true, reportedByTheReplicas -> {}));
     }
 
     /**
@@ -109,7 +131,8 @@ public final class RatisHost implements GroupHost, Closeable {
             RaftSettings settings,
             boolean isForMany,
             @Nullable TransportTls tls,
-            MemoryBudget memory)
+            MemoryBudget memory,
+            RatisJournal.Setup journal)
             throws IOException {
         this.self = self;
         this.storage = storage;
@@ -120,6 +143,7 @@ public final class RatisHost implements GroupHost, Closeable {
         this.lengths = new LogLengths(
                 memory.share(MemoryUse.RAFT_INDEX), settings.logSegmentBytes(), settings.logEntriesKept());
         DurableDirectory.create(storage);
+        this.journal = new RatisJournal(storage, journal, memory.share(MemoryUse.RAFT_INDEX), this::runBlocking);
         Path nothing = storage.resolve("none");
         DurableDirectory.create(nothing);
         RaftProperties properties = RaftProps.of(settings, nothing);
@@ -148,6 +172,10 @@ public final class RatisHost implements GroupHost, Closeable {
         }
         RaftProps.setStorage(properties, storage);
         RaftProps.endWaitAfterStepDown(properties);
+    }
+
+    private void runBlocking(Runnable task) {
+        transport.workers().execute(task);
     }
 
     int entryBytesMax() {
@@ -186,7 +214,7 @@ public final class RatisHost implements GroupHost, Closeable {
 
     /** Counts the memory of the open logs, and shortens them if they take too much. Call it several times per second. May block. */
     public void checkMemory() {
-        writeBuffers.set(machines.size() * writeBufferBytes);
+        writeBuffers.set(withFiles.size() * writeBufferBytes);
         lengths.check();
     }
 
@@ -195,8 +223,16 @@ public final class RatisHost implements GroupHost, Closeable {
         return Files.isDirectory(folder(group));
     }
 
+    public JournalHealth journalHealth() {
+        return journal.health();
+    }
+
+    GroupLogStore store(GroupId group) {
+        return journal.storeOf(group);
+    }
+
     /** The folder of a group's Raft log and votes. */
-    Path folder(GroupId group) {
+    private Path folder(GroupId group) {
         return folder(storage, group);
     }
 
@@ -204,9 +240,10 @@ public final class RatisHost implements GroupHost, Closeable {
         return storage.resolve(group.uuid().toString());
     }
 
-    /** The Raft log of a group in the folder of a host that does not run. */
-    public static ClosedLog closedLog(Path storage, GroupId group) {
-        return new ClosedRatisLog(folder(storage, group));
+    /** The Raft log of the metadata in the folder of a host that does not run. It is never in the journal. */
+    public static ClosedLog metadataLog(Path storage) {
+        return new ClosedRatisLog(
+                (index, to) -> RaftLogFiles.forEachAfter(folder(storage, GroupId.METADATA), index, to));
     }
 
     @Override
@@ -235,9 +272,13 @@ public final class RatisHost implements GroupHost, Closeable {
     RaftServer.Division open(GroupId group, List<Peer> peers, GroupMachine machine) throws IOException {
         List<RaftPeer> raftPeers = new ArrayList<>();
         peers.forEach(peer -> raftPeers.add(RatisIds.withAddress(peer)));
-        RatisMachine running = new RatisMachine(machine, new UnappliedEntries(entryMemory, committedEntryBytes));
+        RatisMachine running =
+                new RatisMachine(machine, new UnappliedEntries(entryMemory, committedEntryBytes), store(group));
         machines.put(group, running);
         boolean format = !exists(group);
+        if (format) {
+            store(group).delete(); // in case the folder was lost
+        }
         RaftServer server = serverOf(RatisIds.of(group));
         opening.readLock().lock();
         try {
@@ -262,7 +303,11 @@ public final class RatisHost implements GroupHost, Closeable {
         RaftServer.Division division = server.getDivision(RatisIds.of(group));
         DivisionInternals.answerDirectly(division);
         DivisionInternals.stopPolling(division);
-        if (group.isPartition()) {
+        boolean hasFiles = !(division.getRaftLog() instanceof JournalLog);
+        if (hasFiles) {
+            withFiles.add(group);
+        }
+        if (hasFiles && group.isPartition()) {
             RaftLogBase log = (RaftLogBase) division.getRaftLog();
             running.stopCaching(log);
             LogEviction.end(server, RatisIds.of(group)); // nothing is left to evict
@@ -285,10 +330,13 @@ public final class RatisHost implements GroupHost, Closeable {
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(
                 clientId, RatisIds.of(self), callIds.incrementAndGet(), RatisIds.of(group), false, false)));
         machines.remove(group);
+        withFiles.remove(group);
+        store(group).closed();
     }
 
     /** Deletes the Raft log and votes of a closed replica. */
     void delete(GroupId group) throws IOException {
+        store(group).delete();
         if (exists(group)) {
             DurableDirectory.deleteTree(folder(group));
             DurableDirectory.force(storage);
@@ -322,5 +370,6 @@ public final class RatisHost implements GroupHost, Closeable {
             opening.writeLock().unlock();
         }
         transport.stop();
+        journal.close();
     }
 }

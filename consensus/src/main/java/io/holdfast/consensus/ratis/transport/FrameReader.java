@@ -1,10 +1,12 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.ratis.LoopTurn;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,11 +39,21 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
         ByteBuf in = (ByteBuf) message;
         try {
+            LoopTurn.run(() -> readAll(in));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } finally {
+            in.release();
+        }
+    }
+
+    private void readAll(ByteBuf in) {
+        try {
             while (in.isReadable() && (preambleDue ? readPreamble(in) : readFrame(in))) {
                 continue;
             }
-        } finally {
-            in.release();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -24,6 +24,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Answers the requests of a peer on one accepted connection. Appends from the current leader run on the event loop, in order of arrival;
- * they write the payload, and another thread flushes it. Requests that may wait for a flush or for the end of an election run on the
+ * another thread flushes them. Requests that may wait for a flush or for the end of an election run on the
  * executor. Appends of one group always stay in order.
  *
  * <p>Two kinds of requests are refused before Raft sees them. The first is a request for another incarnation of this node: its votes and
@@ -157,12 +158,12 @@ final class InboundCalls extends FrameReader {
     private void readIndex(long call, ReadIndexRequestProto request) {
         try {
             check(request.getServerRequest());
-            RaftGroupId group = groupOf(request.getServerRequest());
+            RaftServer.Division division = servers.division(groupOf(request.getServerRequest()));
+            // The server would pass the call to another thread, and let this one wait.
+            RaftServerAsynchronousProtocol direct = (RaftServerAsynchronousProtocol) division;
             whenDone(
                     call,
-                    confirmLeader
-                            .apply(servers.division(group))
-                            .thenCombine(servers.of(group).readIndexAsync(request), (ok, index) -> index));
+                    confirmLeader.apply(division).thenCombine(direct.readIndexAsync(request), (ok, index) -> index));
         } catch (IOException | RuntimeException e) {
             fail(call, e);
         }

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.WakeUps;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Queue;
@@ -15,6 +16,7 @@ final class Outbox {
     private final Channel channel;
     private final Queue<ByteBuf> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Runnable wakeUp = this::schedule;
 
     Outbox(Channel channel) {
         this.channel = channel;
@@ -22,6 +24,10 @@ final class Outbox {
 
     void put(ByteBuf message) {
         waiting.add(message);
+        WakeUps.wake(wakeUp);
+    }
+
+    private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
             try {
                 channel.eventLoop().execute(this::send);

@@ -1,6 +1,9 @@
 package io.holdfast.consensus.ratis.transport;
 
 import io.holdfast.consensus.raft.GroupMachine;
+import io.holdfast.consensus.ratis.DivisionInternals;
+import io.holdfast.consensus.ratis.InlineCommit;
+import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.RatisMachine;
 import java.io.IOException;
 import java.util.Comparator;
@@ -39,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class PipelinedAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(PipelinedAppender.class);
     private static final int DATA_REQUESTS_MAX = 32;
+    private static final int SIMPLE_ENTRIES_MAX = 4;
     private static final int QUICK_RETRIES = 20;
     private static final long QUICK_RETRY_MS = 10;
     private static final long LOOK_MS = 500;
@@ -194,11 +198,15 @@ final class PipelinedAppender extends LogAppenderBase {
             return;
         }
         if (isSimple()) {
-            steps();
-            return;
+            steps(true);
+        } else {
+            stepElsewhere();
         }
+    }
+
+    private void stepElsewhere() {
         try {
-            transport.execute(this::steps);
+            transport.execute(() -> steps(false));
         } catch (RejectedExecutionException e) {
             LOG.debug("{}: the transport has stopped", this);
         } catch (OutOfMemoryError e) { // the system starts no more threads now
@@ -208,7 +216,7 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     /**
-     * Whether the step sends at most a heartbeat, or the newest entry, which is in memory. If so, the calling thread runs it, which avoids
+     * Whether the step sends at most a heartbeat, or the newest entries, which are in memory. If so, the calling thread runs it, which avoids
      * waking another thread.
      */
     private boolean isSimple() {
@@ -216,6 +224,11 @@ final class PipelinedAppender extends LogAppenderBase {
             return false;
         }
         long unsent = getRaftLog().getNextIndex() - getFollower().getNextIndex();
+        if (getRaftLog() instanceof JournalLog log) {
+            return unsent == 0
+                    || (unsent <= SIMPLE_ENTRIES_MAX
+                            && log.inMemory(getFollower().getNextIndex()) != null);
+        }
         return unsent == 0 || (unsent == 1 && data.isEmpty());
     }
 
@@ -224,7 +237,8 @@ final class PipelinedAppender extends LogAppenderBase {
         notifyLogAppender();
     }
 
-    private void steps() {
+    /** @param onlySimple whether the calling thread must not wait */
+    private void steps(boolean onlySimple) {
         int done = wanted.get();
         do {
             try {
@@ -239,6 +253,10 @@ final class PipelinedAppender extends LogAppenderBase {
                 }
             }
             done = wanted.addAndGet(-done);
+            if (done != 0 && onlySimple && !isSimple()) {
+                stepElsewhere();
+                return;
+            }
         } while (done != 0);
     }
 
@@ -357,7 +375,7 @@ final class PipelinedAppender extends LogAppenderBase {
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
                 if (follower.updateMatchIndex(reply.getMatchIndex())) {
                     follower.updateNextIndex(reply.getMatchIndex() + 1);
-                    getLeaderState().onFollowerSuccessAppendEntries(follower);
+                    countCopies();
                 }
                 if (!answering) {
                     events.add(this::isAnswering);
@@ -377,6 +395,14 @@ final class PipelinedAppender extends LogAppenderBase {
         getLeaderState().onAppendEntriesReply(this, reply);
         if (!events.isEmpty() || severalUnderWay || hasAppendEntries() || isNoticeDue()) {
             notifyLogAppender();
+        }
+    }
+
+    private void countCopies() {
+        boolean isPlain = !getLeaderState().isFollowerBootstrapping(getFollower())
+                && !DivisionInternals.isHandingOver(getServer());
+        if (!isPlain || !InlineCommit.tryCommit(getServer())) {
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
     }
 

@@ -11,6 +11,7 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -95,6 +96,11 @@ public final class RaftTransport implements RaftServerRpc {
         }
         long tick = settings.heartbeatTickMs();
         threads.timer.scheduleWithFixedDelay(appenders::tick, tick, tick, TimeUnit.MILLISECONDS);
+    }
+
+    /** For tasks that may wait. */
+    public Executor workers() {
+        return threads.blocking;
     }
 
     // ---- for the appenders

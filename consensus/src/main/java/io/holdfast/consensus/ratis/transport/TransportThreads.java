@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.ThreadPools;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -8,6 +9,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -19,20 +21,25 @@ final class TransportThreads {
     /** Many, because each may wait for the end of an election. Idle threads end. */
     private static final int BLOCKING_THREADS = 256;
 
-    final EventLoopGroup accept = loops("raft-accept", 1);
-    final EventLoopGroup in = loops("raft-in", LOOPS);
-    final EventLoopGroup out = loops("raft-out", LOOPS);
     final ThreadPoolExecutor appenders =
             ThreadPools.upTo(APPENDER_THREADS, new DefaultThreadFactory("raft-append", true));
     /** For calls that may wait. */
     final ThreadPoolExecutor blocking = reusing("raft-call", BLOCKING_THREADS);
 
+    final EventLoopGroup accept = loops("raft-accept", 1);
+    final EventLoopGroup in = loops("raft-in", LOOPS);
+    final EventLoopGroup out = loops("raft-out", LOOPS);
     final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("raft-timer", true));
 
-    private static EventLoopGroup loops(String name, int threads) {
-        return new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+    private EventLoopGroup loops(String name, int threads) {
+        ThreadFactory factory = new DefaultThreadFactory(name, true) {
+            @Override
+            protected Thread newThread(Runnable loop, String numbered) {
+                return new LoopThread(numbered, loop, blocking);
+            }
+        };
+        return new MultiThreadIoEventLoopGroup(threads, factory, NioIoHandler.newFactory());
     }
 
     /**

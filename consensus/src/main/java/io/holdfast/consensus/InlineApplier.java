@@ -1,26 +1,26 @@
-package io.holdfast.consensus.engine;
+package io.holdfast.consensus;
 
-import io.holdfast.consensus.WakeUps;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Applies small committed entries on the loop, which costs less than waking a worker. A turn has only a short time for them. What does not
- * fit, or could block, goes to the {@link ApplyQueue}. Loop thread.
+ * fit, or could block, goes to other threads. Loop thread.
  */
-final class InlineApplier {
+public final class InlineApplier {
     static final long NANOS_PER_TURN = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** Consecutive entries of one replica. */
-    interface Portion {
+    public interface Portion {
         /** Whether a caller on this node waits for one of the entries. */
         boolean isAwaited();
 
-        /** Applies entries until one could block. Returns whether all are applied. */
-        boolean tryApply();
+        /** Applies entries until one could block, or the time is over. Returns whether all are applied. */
+        boolean tryApply(BooleanSupplier hasTime);
 
         /** Gives the remaining entries to the workers. */
         void handOver();
@@ -33,12 +33,12 @@ final class InlineApplier {
     private long spentNanos;
 
     /** @param pauses the same for all loops of a node */
-    InlineApplier(LongSupplier nanos, AtomicInteger pauses) {
+    public InlineApplier(LongSupplier nanos, AtomicInteger pauses) {
         this.pauses = pauses;
         this.nanos = nanos;
     }
 
-    void add(Portion portion) {
+    public void add(Portion portion) {
         if (pauses.get() > 0) {
             portion.handOver();
         } else {
@@ -50,22 +50,22 @@ final class InlineApplier {
      * Leaves the entries of all loops to the workers until {@link #resume}. A replica that copies a checkpoint waits for the loop under its state lock,
      * and what follows the result of an entry may ask any replica.
      */
-    void pause() {
+    public void pause() {
         pauses.incrementAndGet();
         handOverAll();
     }
 
-    void resume() {
+    public void resume() {
         pauses.decrementAndGet();
     }
 
     /** Applies the portions for which callers wait. Returns false if there were none. */
-    boolean applyAwaited() {
+    public boolean applyAwaited() {
         return apply(awaited);
     }
 
     /** Applies all remaining portions. Returns false if there were none. The next turn has its full time again. */
-    boolean finishTurn() {
+    public boolean finishTurn() {
         boolean hadAny = !awaited.isEmpty() || !others.isEmpty();
         apply(awaited);
         apply(others);
@@ -73,7 +73,7 @@ final class InlineApplier {
         return hadAny;
     }
 
-    void handOverAll() {
+    public void handOverAll() {
         handOver(awaited);
         handOver(others);
     }
@@ -84,9 +84,10 @@ final class InlineApplier {
         }
         WakeUps.together(() -> {
             long began = nanos.getAsLong() - spentNanos;
+            BooleanSupplier hasTime = () -> nanos.getAsLong() - began < NANOS_PER_TURN;
             while (spentNanos < NANOS_PER_TURN && pauses.get() == 0 && !portions.isEmpty()) {
                 Portion next = portions.remove();
-                if (!next.tryApply()) {
+                if (!next.tryApply(hasTime)) {
                     next.handOver();
                 }
                 spentNanos = nanos.getAsLong() - began;

@@ -1,11 +1,11 @@
-package io.holdfast.consensus.engine;
+package io.holdfast.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.consensus.WakeUps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class InlineApplierTest {
@@ -80,7 +80,7 @@ class InlineApplierTest {
             }
 
             @Override
-            public boolean tryApply() {
+            public boolean tryApply(BooleanSupplier hasTime) {
                 events.add(name);
                 nowNanos += nanos;
                 if (isAwaited) {

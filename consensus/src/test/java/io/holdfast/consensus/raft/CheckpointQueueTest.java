@@ -1,4 +1,4 @@
-package io.holdfast.consensus.engine;
+package io.holdfast.consensus.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.holdfast.consensus.engine;
+package io.holdfast.consensus.raft;
 
 import io.holdfast.consensus.ThreadPools;
 import java.util.ArrayDeque;
@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * Spreads the checkpoints of a node over time, because they flush the disk of the journal, and many become due together. It runs one at a
  * time, with a pause after each. When a checkpoint is late, it runs several without pauses. Any thread.
  */
-final class CheckpointQueue {
-    static final int RUNNING_MAX = 2;
+public final class CheckpointQueue {
+    public static final int RUNNING_MAX = 2;
     static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(5);
     static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
     /** A pause is so many times as long as the checkpoint before it. So a replica that has not changed causes none. */
     private static final int PAUSE_FACTOR = 3;
 
     /** Lets the calling thread wait. */
-    interface Pause {
+    public interface Pause {
         void of(long nanos);
     }
 
@@ -35,19 +35,19 @@ final class CheckpointQueue {
     private record Waiting(Runnable checkpoint, long sinceNanos) {}
 
     /** @param threads at least {@link #RUNNING_MAX} */
-    CheckpointQueue(Executor threads, LongSupplier nanoTime, Pause pause) {
+    public CheckpointQueue(Executor threads, LongSupplier nanoTime, Pause pause) {
         this.threads = threads;
         this.nanoTime = nanoTime;
         this.pause = pause;
     }
 
     /** Adds a checkpoint that a caller may wait for. It must not throw. */
-    void request(Runnable checkpoint) {
+    public void request(Runnable checkpoint) {
         add(requested, checkpoint);
     }
 
     /** Adds a checkpoint that lets the journal drop files. However many wait, a requested one does not wait for all of them. It must not throw. */
-    void addForJournal(Runnable checkpoint) {
+    public void addForJournal(Runnable checkpoint) {
         add(forJournal, checkpoint);
     }
 
