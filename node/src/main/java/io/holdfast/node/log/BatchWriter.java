@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchWriter {
     /** An uncompressed batch of this size cannot have so many headers that it must be split. */
-    private static final int QUICK_BYTES_MAX = 2 * RecordBatch.HEADERS_MAX;
+    static final int QUICK_BYTES_MAX = 2 * RecordBatch.HEADERS_MAX;
 
     /** Gateways limit the memory and the requests of a connection themselves. */
     private static final Terms OF_GATEWAYS =
@@ -122,19 +122,23 @@ public final class BatchWriter {
         boolean isQuick(int partition, ByteBuffer batch);
     }
 
-    /** Refusals of the caller write the audit log, message ids are read from the disk, and decompression can take long. */
+    /** Refusals of the caller write the audit log, and decompression can take long. */
     public QuickCheck quickCheck(RequestContext context, String name) {
         TopicRow topic = state.image().topic(name);
-        if (topic == null
-                || SystemTopics.isSystem(name)
-                || BatchPublisher.dedupWindowMs(topic.getConfig()) > 0
-                || !access.may(context.principal(), Need.topic(Action.ACTION_PUBLISH, name))) {
+        if (topic == null || !access.may(context.principal(), Need.topic(Action.ACTION_PUBLISH, name))) {
             return (partition, batch) -> false;
         }
-        return (partition, batch) -> {
-            PartitionReplica replica = replica(topic, partition);
-            return replica != null && replica.writes().appendsWithoutBlocking() && isQuick(batch);
-        };
+        return (partition, batch) -> isQuick(batch) && appendsWithoutBlocking(state, topic, partition);
+    }
+
+    /** Whether this node appends a small batch without blocking. Message ids and the limits of streams need the disk. */
+    static boolean appendsWithoutBlocking(ClusterState state, TopicRow topic, int partition) {
+        PartitionReplica replica = replica(state, topic, partition);
+        return replica != null
+                && !SystemTopics.isSystem(topic.getName())
+                && BatchPublisher.dedupWindowMs(topic.getConfig()) == 0
+                && !topic.getConfig().hasStream()
+                && replica.writes().appendsWithoutBlocking();
     }
 
     /** A named producer needs a permission of its own, which the caller may lack. */
@@ -144,7 +148,7 @@ public final class BatchWriter {
                 && new RecordBatch(batch).producerId() < ProducerIdSpace.NAMED_FROM;
     }
 
-    private @Nullable PartitionReplica replica(TopicRow topic, int partition) {
+    private static @Nullable PartitionReplica replica(ClusterState state, TopicRow topic, int partition) {
         return partition < 0 || partition >= topic.getAssignmentsCount()
                 ? null
                 : state.replica(MetadataImage.group(topic, partition));
@@ -235,7 +239,7 @@ public final class BatchWriter {
 
         @Override
         public long nextSequence(int partition, long producerId, int epoch) {
-            PartitionReplica replica = replica(row, partition);
+            PartitionReplica replica = replica(state, row, partition);
             try {
                 return replica == null
                         ? 0

@@ -98,12 +98,17 @@ public final class LogOperations {
     }
 
     private <Q, R> StreamOperation<Q, R> publishing(PublishMessages<Q, R> messages) {
-        return (context, to) -> new PublishStreamCall<>(
-                messages,
-                to,
-                new StreamedBatches(context, node.state(), node.headers(), writer)::publish,
-                Timer.of(node.timer()),
-                node.metrics().publishStreams);
+        return (context, to) -> {
+            StreamedBatches batches = new StreamedBatches(context, node.state(), node.headers(), writer);
+            return new PublishStreamCall<>(
+                    messages,
+                    to,
+                    batches::publish,
+                    batches::areQuick,
+                    node.executor(),
+                    Timer.of(node.timer()),
+                    node.metrics().publishStreams);
+        };
     }
 
     private CompletableFuture<OpenProducerResponse> openProducer(RequestContext context, OpenProducerRequest request) {

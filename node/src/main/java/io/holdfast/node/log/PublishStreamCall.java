@@ -3,8 +3,11 @@ package io.holdfast.node.log;
 import com.codahale.metrics.Counter;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.WakeUps;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
+import io.holdfast.node.task.EventLoop;
+import io.holdfast.node.task.SerialExecutor;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import java.util.ArrayDeque;
@@ -12,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * One call of PublishStream or PublishBatches. It processes batches in order. It reads no further requests while {@link #BATCHES_MAX} batches
@@ -22,6 +27,8 @@ import java.util.function.Function;
  *
  * <p>The results of a request wait for each other, so that they share a response. They wait at most {@link #COLLECT_NANOS}: a partition
  * without a majority must not hold back the others.
+ *
+ * <p>While its requests are quick, the call takes them on the event loop. It passes one that could block to the pool, and later ones wait.
  */
 final class PublishStreamCall<Q, R> implements RequestStream<Q> {
     private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -35,6 +42,8 @@ final class PublishStreamCall<Q, R> implements RequestStream<Q> {
     private final PublishMessages<Q, R> messages;
     private final ResponseStream<R> to;
     private final Function<PublishStreamRequest, CompletableFuture<PublishStreamResponse>> store;
+    private final Predicate<List<PublishStreamRequest>> isQuick;
+    private final SerialExecutor inOrder;
     private final Timer timer;
     private final Counter openStreams;
     private final Deque<Answer> answers = new ArrayDeque<>();
@@ -48,6 +57,7 @@ final class PublishStreamCall<Q, R> implements RequestStream<Q> {
     private boolean isTimerSet;
     private boolean halfClosed;
     private boolean closed;
+    private volatile boolean expectsQuick;
 
     private record Answer(PublishStreamResponse response, int requestBytes) {}
 
@@ -55,15 +65,20 @@ final class PublishStreamCall<Q, R> implements RequestStream<Q> {
             PublishMessages<Q, R> messages,
             ResponseStream<R> to,
             Function<PublishStreamRequest, CompletableFuture<PublishStreamResponse>> store,
+            Predicate<List<PublishStreamRequest>> isQuick,
+            Executor pool,
             Timer timer,
             Counter openStreams) {
         this.messages = messages;
         this.to = to;
         this.store = store;
+        this.isQuick = isQuick;
+        this.inOrder = new SerialExecutor(pool);
         this.timer = timer;
         this.openStreams = openStreams;
         openStreams.inc();
         to.requestManually();
+        to.receiveOnEventLoopWhile(() -> expectsQuick);
         to.onReady(this::send);
         to.onCancel(this::close);
         requestMore();
@@ -80,6 +95,18 @@ final class PublishStreamCall<Q, R> implements RequestStream<Q> {
     @Override
     public void receive(Q request) {
         List<PublishStreamRequest> batches = messages.batches().apply(request);
+        boolean isQuickNow = isQuick.test(batches);
+        Runnable task = isQuickNow ? () -> WakeUps.together(() -> begin(batches)) : () -> begin(batches);
+        expectsQuick = isQuickNow;
+        if (!EventLoop.isCurrent()) {
+            inOrder.run(task);
+        } else if (!isQuickNow || !inOrder.runIfIdle(task)) {
+            expectsQuick = false;
+            inOrder.execute(task);
+        }
+    }
+
+    private void begin(List<PublishStreamRequest> batches) {
         if (!admit(batches)) {
             return;
         }
@@ -163,7 +190,13 @@ final class PublishStreamCall<Q, R> implements RequestStream<Q> {
     }
 
     @Override
-    public synchronized void halfClose() {
+    public void halfClose() {
+        if (!inOrder.runIfIdle(this::endWhenAnswered)) {
+            inOrder.execute(this::endWhenAnswered);
+        }
+    }
+
+    private synchronized void endWhenAnswered() {
         halfClosed = true;
         send();
     }

@@ -146,21 +146,23 @@ public final class Reads {
                 long nanos = TimeUnit.SECONDS.toNanos(bound.getSeconds()) + bound.getNanos();
                 yield confirmed(replica, replica.barrier(nanos), deadline);
             }
-            default -> linearizable(replica, replica.barrier(), deadline);
+            default -> linearizable(replica, replica.barrier(), deadline, executor);
         };
     }
 
-    CompletableFuture<Void> linearizable(PartitionReplica replica, CompletableFuture<Void> barrier, long deadline) {
+    /** @param after completes the result, unless the barrier is done already */
+    CompletableFuture<Void> linearizable(
+            PartitionReplica replica, CompletableFuture<Void> barrier, long deadline, Executor after) {
         GroupId group = replica.group().group();
         long end = replica.group().leaderNode() == 0 ? MissingMajority.endOfWait(state, group, deadline) : deadline;
-        return timely(barrier, end)
+        return timely(barrier, end, after)
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(MissingMajority.explain(state, group, failure)));
     }
 
     private CompletableFuture<Void> confirmed(
             PartitionReplica replica, CompletableFuture<Void> barrier, long deadline) {
-        return timely(barrier, deadline)
+        return timely(barrier, deadline, executor)
                 .exceptionallyCompose(
                         e -> CompletableFuture.failedFuture(tooStale(replica, "it cannot reach the leader")));
     }
@@ -183,7 +185,7 @@ public final class Reads {
                 facts);
     }
 
-    private CompletableFuture<Void> timely(CompletableFuture<Void> barrier, long deadline) {
+    private CompletableFuture<Void> timely(CompletableFuture<Void> barrier, long deadline, Executor after) {
         if (barrier.isDone()) {
             return barrier;
         }
@@ -196,7 +198,7 @@ public final class Reads {
                 TimeUnit.NANOSECONDS);
         barrier.whenComplete((ok, failure) -> {
             late.cancel(false);
-            executor.execute(() -> FutureFailures.completeOrFail(result, null, failure));
+            after.execute(() -> FutureFailures.completeOrFail(result, null, failure));
         });
         return result;
     }

@@ -8,6 +8,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
@@ -16,6 +17,7 @@ import io.holdfast.internal.v1.NodeProducerServiceGrpc;
 import io.holdfast.internal.v1.PublishEncodedRequest;
 import io.holdfast.internal.v1.PublishEncodedResponse;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
@@ -276,6 +278,13 @@ public final class RecordPublisher {
             }
             return response(token, results);
         });
+    }
+
+    /** Whether {@link #publishOwn} of a small batch without due times would not block: it goes to another node, or only into a queue. */
+    public boolean publishesWithoutBlocking(TopicRow topic, int partition) {
+        ClusterState state = node.state();
+        int leader = state.leader(MetadataImage.group(topic, partition));
+        return leader == state.nodeId() ? BatchWriter.appendsWithoutBlocking(state, topic, partition) : leader != 0;
     }
 
     /** Completes with a result for each record. It checks no permissions, and may also throw its refusal. */

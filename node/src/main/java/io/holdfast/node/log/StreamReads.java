@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Answers FindRecords, from the local replica if there is one. Any thread. */
+/** Answers FindRecords, from the local replica if there is one. Any thread; one task of the pool reads the disk. */
 public final class StreamReads {
     private static final int RECORDS_DEFAULT = 1_000;
     private static final int SLICE_BYTES = 256 << 10;
@@ -113,7 +113,10 @@ public final class StreamReads {
                 Reads.countUse(context, replica, ReadConsistency.getDefaultInstance());
             }
             return reads.linearizable(
-                            replica, waits ? replica.quietBarrier() : replica.barrier(), context.deadlineNanos())
+                            replica,
+                            waits ? replica.quietBarrier() : replica.barrier(),
+                            context.deadlineNanos(),
+                            Runnable::run)
                     .thenComposeAsync(
                             ok -> {
                                 long from = reads.startOffset(replica, request.getStart(), Isolation.COMMITTED);

@@ -1,7 +1,8 @@
 package io.holdfast.node.log;
 
 import com.google.protobuf.ByteString;
-import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Translates the batches of one gRPC stream for the {@link BatchWriter}. One thread at a time; results complete on any thread. */
 final class StreamedBatches {
+    private static final int QUICK_BATCHES_MAX = 128;
+
     private final RequestContext context;
     private final ClusterState state;
     private final Headers headers;
@@ -32,14 +35,28 @@ final class StreamedBatches {
         this.writer = writer;
     }
 
+    /** Whether to publish all of them would neither block nor take long. Any thread. */
+    boolean areQuick(List<PublishStreamRequest> batches) {
+        long bytes = 0;
+        for (PublishStreamRequest one : batches) {
+            bytes += one.getBatch().size();
+            TopicPartition partition = one.getPartition();
+            if (bytes > BatchWriter.QUICK_BYTES_MAX
+                    || batches.size() > QUICK_BATCHES_MAX
+                    || one.hasTransaction()
+                    || one.getScheduled()
+                    || one.getSequence().getProducerId() >= ProducerIdSpace.NAMED_FROM
+                    || !writer.quickCheck(context, partition.getTopic())
+                            .isQuick(partition.getPartition(), one.getBatch().asReadOnlyByteBuffer())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Completes when the batch is stored or refused; never exceptionally. */
     CompletableFuture<PublishStreamResponse> publish(PublishStreamRequest request) {
-        CompletableFuture<BatchStored> result;
-        try {
-            result = store(request);
-        } catch (Refusal e) {
-            result = CompletableFuture.failedFuture(e);
-        }
+        CompletableFuture<BatchStored> result = FutureFailures.caught(() -> store(request));
         PublishStreamResponse.Builder answer =
                 PublishStreamResponse.newBuilder().setCorrelationId(request.getCorrelationId());
         return result.handle((stored, failure) -> (failure == null

@@ -1,6 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
+import java.util.function.BooleanSupplier;
 
 /**
  * The client of a stream, as its operation sees it in any protocol. The operation sets its handlers and options while it opens the stream.
@@ -23,6 +24,12 @@ public interface ResponseStream<R> {
 
     /** Makes the client's messages wait for {@link #request}. Without this call, each one is passed on as it arrives. */
     void requestManually();
+
+    /**
+     * While the condition holds, messages and handlers may come on the event loop of the connection, even if the transport otherwise uses the
+     * pool. The operation must pass on what could block.
+     */
+    default void receiveOnEventLoopWhile(BooleanSupplier condition) {}
 
     /** Asks for further messages of the client. */
     void request(int count);

@@ -10,6 +10,7 @@ import io.holdfast.node.request.ResponseStream;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -187,6 +188,11 @@ final class GuardedStream<Q, R> implements ResponseStream<R>, OpenCall {
     @Override
     public void onReady(Runnable handler) {
         client.onReady(handler);
+    }
+
+    @Override
+    public void receiveOnEventLoopWhile(BooleanSupplier condition) {
+        client.receiveOnEventLoopWhile(condition);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.holdfast.node.request.ResponseStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -185,6 +186,11 @@ final class ThrottledStream<Q, R> implements ResponseStream<R> {
     @Override
     public boolean isCancelled() {
         return client.isCancelled();
+    }
+
+    @Override
+    public void receiveOnEventLoopWhile(BooleanSupplier condition) {
+        client.receiveOnEventLoopWhile(condition);
     }
 
     @Override

@@ -56,10 +56,14 @@ final class CallMemory extends ServerStreamTracer {
     private CallMemory(InboundMemory memory, int port, Metadata headers) {
         this.memory = memory;
         this.port = port;
-        String encoding = headers.get(ENCODING);
-        isCompressed = encoding != null && !encoding.equals(NOT_COMPRESSED);
+        isCompressed = isCompressed(headers);
         owner = MemoryOwner.of(Principal.ANONYMOUS, port);
         upload = GrpcUploads.open(this, memory.uploads());
+    }
+
+    static boolean isCompressed(Metadata headers) {
+        String encoding = headers.get(ENCODING);
+        return encoding != null && !encoding.equals(NOT_COMPRESSED);
     }
 
     /** Limits all calls of a server. */

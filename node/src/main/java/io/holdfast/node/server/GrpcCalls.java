@@ -2,6 +2,7 @@ package io.holdfast.node.server;
 
 import com.google.common.base.Strings;
 import com.google.common.net.InetAddresses;
+import com.google.protobuf.MessageLite;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -49,6 +50,9 @@ final class GrpcCalls {
     /** Far in the future, but small enough that comparisons with {@link System#nanoTime} do not overflow. */
     private static final long NO_DEADLINE_NANOS = Long.MAX_VALUE / 4;
 
+    /** To encode such a response costs less than to wake a thread. */
+    private static final int SMALL_BYTES = 8 << 10;
+
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -58,7 +62,7 @@ final class GrpcCalls {
 
     /**
      * @param areForwarded whether to trust the user that a forwarded call names; only if clients cannot reach the port
-     * @param executor sends responses that other threads complete, because Raft's threads must not write to sockets
+     * @param executor encodes errors and large responses that other threads complete, which can be those of Raft
      */
     GrpcCalls(boolean areForwarded, Executor executor) {
         this.areForwarded = areForwarded;
@@ -215,16 +219,19 @@ final class GrpcCalls {
     }
 
     private <R> void answer(StreamObserver<R> to, boolean isRead, GrpcDialect dialect, CompletableFuture<R> response) {
-        response.whenCompleteAsync(
-                (answer, failure) -> {
-                    if (failure == null) {
-                        to.onNext(answer);
-                        to.onCompleted();
-                    } else {
-                        to.onError(dialect.errors().apply(isRead ? Errors.ofRead(failure) : failure));
-                    }
-                },
-                response.isDone() ? Runnable::run : executor);
+        boolean wasDone = response.isDone();
+        response.whenComplete((answer, failure) -> {
+            boolean isSmall = answer instanceof MessageLite message && message.getSerializedSize() <= SMALL_BYTES;
+            Executor thread = wasDone || isSmall ? Runnable::run : executor;
+            thread.execute(() -> {
+                if (failure == null) {
+                    to.onNext(answer); // only queues the bytes for the event loop
+                    to.onCompleted();
+                } else {
+                    to.onError(dialect.errors().apply(isRead ? Errors.ofRead(failure) : failure));
+                }
+            });
+        });
     }
 
     /** Ignores the messages of a refused call. */

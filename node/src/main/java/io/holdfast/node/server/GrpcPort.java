@@ -88,7 +88,9 @@ final class GrpcPort implements Closeable {
                 .fallbackHandlerRegistry(services);
         always.forEach(builder::addService);
         if (filter != null) {
-            builder.addTransportFilter(filter).addStreamTracerFactory(new StreamSinks());
+            builder.addTransportFilter(filter)
+                    .addStreamTracerFactory(new StreamSinks())
+                    .addStreamTracerFactory(StreamThreads.factory(executor));
         }
         if (memory != null) {
             CallMemory.limit(builder, memory, port);
@@ -136,9 +138,11 @@ final class GrpcPort implements Closeable {
 
     /** Null for the port's executor. */
     private <Q, R> @Nullable Executor executorOf(ServerCall<Q, R> call, Metadata headers) {
-        return onEventLoops.contains(call.getMethodDescriptor().getFullMethodName())
-                ? MoreExecutors.directExecutor()
-                : null;
+        if (onEventLoops.contains(call.getMethodDescriptor().getFullMethodName())) {
+            return MoreExecutors.directExecutor();
+        }
+        // To change the executor costs a further task, which only a stream of requests gains back.
+        return call.getMethodDescriptor().getType().clientSendsOneMessage() ? null : StreamThreads.ofCurrentCall();
     }
 
     /** Called when all services have been added. */

@@ -8,6 +8,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.request.StreamOperation;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Connects a streaming call of gRPC to its operation. */
@@ -68,6 +69,14 @@ final class GrpcStream<R> implements ResponseStream<R> {
     @Override
     public void requestManually() {
         call.disableAutoRequest();
+    }
+
+    @Override
+    public void receiveOnEventLoopWhile(BooleanSupplier condition) {
+        StreamThreads threads = StreamThreads.ofCurrentCall();
+        if (threads != null) {
+            threads.useEventLoopWhile(condition);
+        }
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Runs tasks in order. */
+/** Runs tasks in order, and without a change of threads where they cannot block. */
 @NullMarked
 package io.holdfast.node.task;
 

@@ -10,10 +10,12 @@ import io.holdfast.v1.PublishBatchesResponse;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import io.holdfast.v1.WriteOutcome;
+import io.netty.util.concurrent.DefaultEventExecutor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,9 +23,38 @@ class PublishStreamCallTest {
     private final FakeClient<PublishBatchesResponse> client = new FakeClient<>();
     private final List<CompletableFuture<PublishStreamResponse>> results = new ArrayList<>();
     private final List<Runnable> timers = new ArrayList<>();
+    private final List<Runnable> pool = new ArrayList<>();
     private final Counter openStreams = new Counter();
     private final PublishStreamCall<PublishBatchesRequest, PublishBatchesResponse> call = new PublishStreamCall<>(
-            PublishMessages.SEVERAL, client, this::store, (task, nanos) -> timers.add(task), openStreams);
+            PublishMessages.SEVERAL,
+            client,
+            this::store,
+            batches -> batches.size() == 1,
+            pool::add,
+            (task, nanos) -> timers.add(task),
+            openStreams);
+
+    @Test
+    void shouldKeepTheOrderWhenARequestLeavesTheEventLoop() {
+        DefaultEventExecutor loop = new DefaultEventExecutor();
+        loop.submit(() -> {
+                    publish(1);
+                    publish(2); // could block
+                    publish(1);
+                    call.halfClose();
+                })
+                .syncUninterruptibly();
+        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+
+        complete(0);
+        assertThat(results).hasSize(1);
+        assertThat(client.ended).isEmpty();
+
+        pool.remove(0).run();
+        IntStream.of(1, 2, 3).forEach(this::complete);
+        assertThat(responses()).map(List::size).containsExactly(1, 2, 1);
+        assertThat(client.ended).containsExactly("completed");
+    }
 
     @Test
     void shouldAnswerTheBatchesOfARequestTogether() {

@@ -23,6 +23,8 @@ final class BatchIndex implements Closeable {
     private static final int FIRST_READ_ENTRIES = 80;
 
     private static final int READ_ENTRIES_MAX = 1024;
+    /** A search reads its last candidates at once, instead of one for each of its last seven steps. */
+    private static final int SEARCH_ENTRIES = 128;
     /** A prime, so that readers with equal steps do not always replace each other's bookmark. */
     private static final int BOOKMARKS = 7;
 
@@ -101,9 +103,17 @@ final class BatchIndex implements Closeable {
     long lastAtMost(ToLongFunction<BatchEntry> keyOf, long key) throws IOException {
         long low = 0;
         long high = count;
+        ByteBuffer rest = null;
+        long restFrom = 0;
         while (low < high) {
+            if (rest == null && high - low <= SEARCH_ENTRIES) {
+                rest = read(low, (int) (high - low));
+                restFrom = low;
+            }
             long middle = (low + high) >>> 1;
-            if (keyOf.applyAsLong(get(middle)) <= key) {
+            BatchEntry entry =
+                    rest == null ? get(middle) : decode(rest, (int) (middle - restFrom) * BatchEntry.BYTES, middle);
+            if (keyOf.applyAsLong(entry) <= key) {
                 low = middle + 1;
             } else {
                 high = middle;

@@ -4,6 +4,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.NodeBatch;
 import io.holdfast.node.request.Errors;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +45,11 @@ public final class NodeBatchSender implements TopicWriter.Sender {
 
     private final Function<NodeBatch, CompletableFuture<List<PublishResult>>> publish;
     private final Supplier<CompletableFuture<Long>> newProducerId;
+    private final BiPredicate<TopicRow, Integer> isQuick;
     private final Retry retry;
     private final Timer timer;
-    /** Guarded by this object, like {@link #epoch}. */
-    private @Nullable CompletableFuture<Long> producerId;
+    /** Changed under this object's lock, which guards {@link #epoch}. */
+    private volatile @Nullable CompletableFuture<Long> producerId;
 
     private int epoch;
 
@@ -54,15 +57,18 @@ public final class NodeBatchSender implements TopicWriter.Sender {
         this(
                 batch -> log.records().publishOwn(node.ownRequest().withDeadline(ATTEMPT), batch),
                 log::newProducerId,
+                log.records()::publishesWithoutBlocking,
                 Timer.of(node.timer(), node.executor()));
     }
 
     NodeBatchSender(
             Function<NodeBatch, CompletableFuture<List<PublishResult>>> publish,
             Supplier<CompletableFuture<Long>> newProducerId,
+            BiPredicate<TopicRow, Integer> isQuick,
             Timer timer) {
         this.publish = publish;
         this.newProducerId = newProducerId;
+        this.isQuick = isQuick;
         this.timer = timer;
         retry = Retry.with(NodeBatchSender::pauseNanos, timer).within(ACTIVATION_PATIENCE);
     }
@@ -83,6 +89,17 @@ public final class NodeBatchSender implements TopicWriter.Sender {
     public CompletableFuture<List<PublishResult>> send(NodeBatch batch) {
         Attempts attempts = new Attempts(batch);
         return retry.run(attempts::next, attempts::mayRepeat).exceptionally(attempts::lastResults);
+    }
+
+    @Override
+    public boolean isQuick(TopicRow topic, int partition) {
+        return hasProducer() && isQuick.test(topic, partition);
+    }
+
+    /** A new id is a command for the metadata. */
+    private boolean hasProducer() {
+        CompletableFuture<Long> id = producerId;
+        return id != null && id.isDone() && !id.isCompletedExceptionally();
     }
 
     /** Whether the same batch can succeed later. */

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 /** The messages that wait for one partition, in order. Guarded by its {@link TopicWriter}. */
 final class PartitionWriteQueue {
     private static final int BATCH_BYTES_MAX = 512 << 10;
+    private static final int QUICK_BYTES_MAX = 16 << 10;
     /** Records and headers of a batch together: well below the limit for the lists of a forwarded request. */
     private static final int ELEMENTS_MAX = 16_384;
 
@@ -34,6 +35,18 @@ final class PartitionWriteQueue {
 
     boolean isEmpty() {
         return waiting.isEmpty();
+    }
+
+    /** Whether the waiting messages are few and small, and have no due times. */
+    boolean isQuick() {
+        long bytes = 0;
+        for (PendingRecord message : waiting) {
+            bytes += message.bytesInBatch();
+            if (bytes > QUICK_BYTES_MAX || message.isScheduled()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Takes at least one message. They are all scheduled, or none is: a full schedule must not refuse the others. */

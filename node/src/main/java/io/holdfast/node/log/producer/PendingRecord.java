@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param record as it is stored, with the headers of its subjects
  * @param scheduled the request's record if it has a due time, which a header alone does not give it
  * @param onResult called once, with the place or the error
+ * @param isResultQuick whether {@code onResult} of a stored message neither blocks nor takes long, so that a thread of Raft may call it
  */
 record PendingRecord(
         @Nullable Subject subject,
         LogRecord record,
         @Nullable Record scheduled,
-        Consumer<PublishResult> onResult) {
+        Consumer<PublishResult> onResult,
+        boolean isResultQuick) {
     /** What chooses the partition. */
     byte[] key() {
         return PlacingKey.of(record.key(), subject);

@@ -1,12 +1,14 @@
 package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,16 @@ public final class SessionWrites {
             LogRecord record,
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult) {
+        add(home, subject, record, scheduled, onResult, false);
+    }
+
+    public void add(
+            TopicRow home,
+            @Nullable Subject subject,
+            LogRecord record,
+            @Nullable Record scheduled,
+            Consumer<PublishResult> onResult,
+            boolean isResultQuick) {
         int size = size(record);
         producer.reserve(size, canWait);
         Round mine;
@@ -68,16 +80,28 @@ public final class SessionWrites {
             mine.open++;
             bytes += size;
         }
-        producer.add(home, new PendingRecord(subject, record, scheduled, result -> {
-            (result.hasError() ? producer.notStored : producer.stored).inc();
-            try {
-                onResult.accept(result);
-            } catch (RuntimeException e) { // the messages of other sessions are in the same batch
-                LOG.error("unexpected failure after a message to {} had its result", home.getName(), e);
-            }
-            producer.release(size);
-            ended(mine, size);
-        }));
+        producer.add(
+                home,
+                new PendingRecord(
+                        subject,
+                        record,
+                        scheduled,
+                        result -> {
+                            (result.hasError() ? producer.notStored : producer.stored).inc();
+                            try {
+                                onResult.accept(result);
+                            } catch (RuntimeException e) { // the messages of other sessions are in the same batch
+                                LOG.error("unexpected failure after a message to {} had its result", home.getName(), e);
+                            }
+                            producer.release(size);
+                            ended(
+                                    mine,
+                                    size,
+                                    isResultQuick
+                                            ? ThreadPools.untilStopped(producer.resources.executor())
+                                            : Runnable::run);
+                        },
+                        isResultQuick));
     }
 
     /**
@@ -93,7 +117,7 @@ public final class SessionWrites {
         }
         return CompletableFuture.completedFuture(way).thenCompose(Supplier::get).whenComplete((ok, failure) -> {
             producer.release(size);
-            ended(null, size);
+            ended(null, size, Runnable::run);
         });
     }
 
@@ -107,7 +131,7 @@ public final class SessionWrites {
             mine = round;
             mine.open++;
         }
-        work.whenComplete((ok, failure) -> ended(mine, 0));
+        work.whenComplete((ok, failure) -> ended(mine, 0, Runnable::run));
     }
 
     private static int size(LogRecord record) {
@@ -116,22 +140,23 @@ public final class SessionWrites {
                 + HEADER_BYTES * record.headers().size();
     }
 
-    private void ended(@Nullable Round its, int size) {
+    /** @param waiters continues those who wait for the messages, which may block */
+    private void ended(@Nullable Round its, int size, Executor waiters) {
         CompletableFuture<Void> roundEnded;
-        CompletableFuture<Void> hasRoom = null;
+        CompletableFuture<Void> hasRoom;
         synchronized (this) {
             roundEnded = its != null && --its.open == 0 ? its.ended : null;
             bytes -= size;
-            if (bytes <= roomAtBytes) {
-                hasRoom = room;
+            hasRoom = bytes <= roomAtBytes ? room : null;
+            if (hasRoom != null) {
                 room = null;
             }
         }
         if (roundEnded != null) {
-            roundEnded.complete(null);
+            waiters.execute(() -> roundEnded.complete(null));
         }
         if (hasRoom != null) {
-            hasRoom.complete(null);
+            waiters.execute(() -> hasRoom.complete(null));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.log.producer;
 
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicKeys;
@@ -9,6 +10,7 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.log.NodeBatch;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.task.EventLoop;
 import io.holdfast.record.LogRecord;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +33,12 @@ import org.jspecify.annotations.Nullable;
  * Stores the messages of all sessions of this node in one topic. Each partition has one batch in flight, while the next one fills. When
  * keys move to other partitions, the writer waits for all batches in flight and places the waiting messages again, so that a key keeps its
  * order. In memory only; any thread.
+ *
+ * <p>A step that cannot block stays on the publisher's event loop, or on the thread that has the result. The pool takes the others.
  */
 final class TopicWriter {
+    private static final int QUICK_RESULTS_MAX = 16;
+
     private final Resources resources;
     /** Guarded by this object, like all that follows. A partition has a line while it has messages. */
     private final Map<Integer, PartitionWriteQueue> lines = new HashMap<>();
@@ -53,6 +60,11 @@ final class TopicWriter {
     /** See {@link NodeBatchSender#send}. */
     interface Sender {
         CompletableFuture<List<PublishResult>> send(NodeBatch batch);
+
+        /** Whether a small batch without due times would be sent without blocking. */
+        default boolean isQuick(TopicRow topic, int partition) {
+            return false;
+        }
     }
 
     TopicWriter(TopicRow topic, Resources resources) {
@@ -87,11 +99,32 @@ final class TopicWriter {
     }
 
     private void start(PartitionWriteQueue line) {
-        resources.executor.execute(() -> next(line, resources.timer.nanoTime()));
+        if (!EventLoop.tryExecute(() -> nextWithoutBlocking(line))) {
+            resources.executor.execute(() -> next(line, resources.timer.nanoTime()));
+        }
+    }
+
+    private void nextWithoutBlocking(PartitionWriteQueue line) {
+        long now = resources.timer.nanoTime();
+        TopicRow row = rowIfWaiting(line);
+        boolean isSenderQuick =
+                row != null && resources.sender.isQuick(row, line.partition); // takes locks of the replica
+        if (!next(line, now, () -> isSenderQuick && line.isQuick())) {
+            ThreadPools.tryExecute(resources.executor, () -> next(line, now));
+        }
+    }
+
+    private synchronized @Nullable TopicRow rowIfWaiting(PartitionWriteQueue line) {
+        return line.isEmpty() ? null : resources.topics.apply(topic.getTopicId());
     }
 
     /** @param sinceNanos when the line last had a result for a message */
     private void next(PartitionWriteQueue line, long sinceNanos) {
+        next(line, sinceNanos, () -> true);
+    }
+
+    /** Returns false, and takes no message, if this thread may not send the messages that wait. */
+    private boolean next(PartitionWriteQueue line, long sinceNanos, BooleanSupplier maySend) {
         List<PendingRecord> batch = List.of();
         List<PartitionWriteQueue> fresh = List.of();
         TopicRow row;
@@ -102,6 +135,9 @@ final class TopicWriter {
             }
             row = topic;
             if (!line.isEmpty() && (now == null || now == row)) {
+                if (!maySend.getAsBoolean()) {
+                    return false;
+                }
                 batch = line.takeBatch(MessageLimits.of(row.getConfig(), resources.limits));
             } else {
                 fresh = stop(line, now == null ? row : now);
@@ -111,6 +147,7 @@ final class TopicWriter {
         if (!batch.isEmpty()) {
             send(line, row, batch, sinceNanos);
         }
+        return true;
     }
 
     private boolean hasSameKeys(TopicRow other) {
@@ -159,11 +196,26 @@ final class TopicWriter {
                 .map(PendingRecord::scheduled)
                 .filter(Objects::nonNull)
                 .toList();
-        // The result comes on the thread that applies entries, which must not deliver messages.
+        // The result comes on an event loop or on the thread that applies entries, which must not deliver messages.
         resources
                 .sender
                 .send(new NodeBatch(request.build(), records, scheduled))
-                .thenAcceptAsync(results -> answered(line, row, batch, results, sinceNanos), resources.executor);
+                .thenAccept(results -> {
+                    if (areQuick(batch, results)) {
+                        for (int i = 0; i < batch.size(); i++) {
+                            batch.get(i).onResult().accept(results.get(i));
+                        }
+                        nextWithoutBlocking(line);
+                    } else {
+                        resources.executor.execute(() -> answered(line, row, batch, results, sinceNanos));
+                    }
+                });
+    }
+
+    private static boolean areQuick(List<PendingRecord> batch, List<PublishResult> results) {
+        return batch.size() <= QUICK_RESULTS_MAX
+                && batch.stream().allMatch(PendingRecord::isResultQuick)
+                && results.stream().noneMatch(PublishResult::hasError);
     }
 
     private void answered(

@@ -59,8 +59,9 @@ public final class TopicSender implements PausableSender {
             @Nullable Subject subject,
             LogRecord record,
             @Nullable Record scheduled,
-            Consumer<PublishResult> onResult) {
-        writes.add(topic, subject, record, scheduled, onResult);
+            Consumer<PublishResult> onResult,
+            boolean isResultQuick) {
+        writes.add(topic, subject, record, scheduled, onResult, isResultQuick);
         pauses.forMemory(writes.room());
     }
 

@@ -30,6 +30,7 @@ public final class FakeHomeLog {
 
     long keysVersion;
     long producers;
+    boolean isQuick;
 
     private final Map<String, ProducerTable> tables = new HashMap<>();
     private final Set<String> messageIds = new HashSet<>();
@@ -40,6 +41,7 @@ public final class FakeHomeLog {
         return new NodeBatchSender(
                 batch -> publish(batch.toRequest()).thenApply(PublishResponse::getResultsList),
                 () -> CompletableFuture.completedFuture(++producers),
+                (topic, partition) -> isQuick,
                 timer);
     }
 

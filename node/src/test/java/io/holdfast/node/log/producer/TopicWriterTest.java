@@ -17,6 +17,7 @@ import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.WriteOutcome;
+import io.netty.util.concurrent.DefaultEventExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,7 @@ class TopicWriterTest {
     private final SteppedTime time = new SteppedTime();
     private final Map<String, PublishResult> results = new LinkedHashMap<>();
     private FakeHomeLog log = new FakeHomeLog();
+    private boolean areResultsQuick;
     private TopicRow topic = topic(1);
     private TopicWriter writer = writer();
 
@@ -59,13 +62,67 @@ class TopicWriterTest {
                 Subject.parse(subject),
                 new LogRecord(1, null, value.getBytes(UTF_8)),
                 null,
-                result -> assertThat(results.put(value, result)).isNull()));
+                result -> assertThat(results.put(value, result)).isNull(),
+                areResultsQuick));
     }
 
     private Call onlyCall() {
         time.pass(Duration.ofNanos(NodeBatchSender.RETRY_NANOS));
         assertThat(log.calls).hasSize(1);
         return log.calls.remove(0);
+    }
+
+    @Test
+    void shouldReportQuickResultsAndSendTheNextBatchWithoutThePool() {
+        areResultsQuick = true;
+        log.isQuick = true;
+        add("orders.a", "1");
+        Call first = onlyCall();
+        add("orders.a", "2");
+
+        log.answer(first);
+
+        assertThat(results).containsOnlyKeys("1");
+        assertThat(log.calls).hasSize(1);
+    }
+
+    @Test
+    void shouldLeaveErrorsAndResultsThatCanBlockToThePool() {
+        log.isQuick = true;
+        for (String value : List.of("slow", "bad")) {
+            areResultsQuick = value.equals("bad");
+            add("orders.a", value);
+
+            log.answer(onlyCall());
+
+            assertThat(results).doesNotContainKey(value);
+            time.run();
+            assertThat(results).containsKey(value);
+        }
+    }
+
+    @Test
+    void shouldSendOnTheEventLoopOnlyWhatCannotBlock() {
+        log.isQuick = true;
+        assertThat(isSentOnEventLoop("1")).as("without a producer id").isFalse();
+        assertThat(isSentOnEventLoop("2", "3")).isTrue();
+        assertThat(isSentOnEventLoop("4".repeat(20_000))).isFalse();
+        log.isQuick = false;
+        assertThat(isSentOnEventLoop("5")).isFalse();
+    }
+
+    /** The messages of one read must share a batch in either case. */
+    private boolean isSentOnEventLoop(String... values) {
+        DefaultEventExecutor loop = new DefaultEventExecutor();
+        loop.submit(() -> List.of(values).forEach(value -> add("orders.a", value)))
+                .syncUninterruptibly();
+        loop.submit(() -> {}).syncUninterruptibly();
+        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        boolean isSent = !log.calls.isEmpty();
+        log.answer(onlyCall());
+        time.run();
+        assertThat(results).containsKeys(values);
+        return isSent;
     }
 
     @Test

@@ -35,11 +35,11 @@ final class ChannelPublisher {
         validator = new PublishValidator(parts, contexts, namespace, copySender.topics, isCounted);
     }
 
-    /** Fails only if the client is at fault. */
+    /** Fails only if the client is at fault. It can complete on a thread of Raft, so what follows must not block. */
     CompletableFuture<PublishOutcome> publish(BrokerMessage message) {
         CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
         CompletableFuture<Void> proof = parts.router().recentMetadata().prove();
-        FutureSequencer.Step step = () -> copySender.send(() -> validator.admit(message, proof), outcome);
+        FutureSequencer.Step step = () -> copySender.send(() -> validator.admit(message, proof), outcome, true);
         boolean sharesProof = unprovenBytes.get() > 0
                 || (!proof.isDone() && parts.router().recentMetadata().isTooSlow());
         sequencer.add(sharesProof ? counted(step, MessageSizes.bytes(message)) : step);

@@ -69,8 +69,16 @@ final class CopySender {
      */
     CompletableFuture<Void> send(
             Supplier<CompletableFuture<List<MessageCopy>>> plan, CompletableFuture<PublishOutcome> outcome) {
+        return send(plan, outcome, false);
+    }
+
+    /** @param isOutcomeQuick whether all that follows the outcome may run on a thread that must not block */
+    CompletableFuture<Void> send(
+            Supplier<CompletableFuture<List<MessageCopy>>> plan,
+            CompletableFuture<PublishOutcome> outcome,
+            boolean isOutcomeQuick) {
         return DONE.thenCompose(ok -> plan.get())
-                .thenCompose(copies -> new PendingSend(copies, outcome, true).proceed())
+                .thenCompose(copies -> new PendingSend(copies, outcome, true, isOutcomeQuick).proceed())
                 .exceptionally(failure -> {
                     outcome.completeExceptionally(failure);
                     return null;
@@ -80,7 +88,7 @@ final class CopySender {
     /** For a publisher that cannot wait: without memory, a copy fails. The future never does. */
     CompletableFuture<PublishOutcome> sendAtOnce(List<MessageCopy> copies) {
         CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
-        new PendingSend(copies, outcome, false).proceed();
+        new PendingSend(copies, outcome, false, false).proceed();
         return outcome;
     }
 
@@ -104,6 +112,7 @@ final class CopySender {
         private final List<MessageCopy> copies;
         private final CompletableFuture<PublishOutcome> outcome;
         private final boolean mayWait;
+        private final boolean isOutcomeQuick;
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
         // One attempt follows the other, so it needs no lock.
@@ -113,10 +122,15 @@ final class CopySender {
         private int open;
         private PublishOutcome soFar = PublishOutcome.GONE;
 
-        PendingSend(List<MessageCopy> copies, CompletableFuture<PublishOutcome> outcome, boolean mayWait) {
+        PendingSend(
+                List<MessageCopy> copies,
+                CompletableFuture<PublishOutcome> outcome,
+                boolean mayWait,
+                boolean isOutcomeQuick) {
             this.copies = copies;
             this.outcome = outcome;
             this.mayWait = mayWait;
+            this.isOutcomeQuick = isOutcomeQuick;
             open = copies.size() + 1;
         }
 
@@ -165,14 +179,20 @@ final class CopySender {
         }
 
         private void store(MessageCopy.Logged copy) {
-            topics.store(copy.topic(), copy.subject(), copy.record(), copy.scheduled(), result -> {
-                Supplier<CompletableFuture<PublishOutcome>> whenFull = copy.whenFull();
-                if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
-                    endWith(whenFull.get(), copy.record().sizeInBytes());
-                } else {
-                    ended(copy.outcome(result));
-                }
-            });
+            topics.store(
+                    copy.topic(),
+                    copy.subject(),
+                    copy.record(),
+                    copy.scheduled(),
+                    result -> {
+                        Supplier<CompletableFuture<PublishOutcome>> whenFull = copy.whenFull();
+                        if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
+                            endWith(whenFull.get(), copy.record().sizeInBytes());
+                        } else {
+                            ended(copy.outcome(result));
+                        }
+                    },
+                    isOutcomeQuick);
         }
 
         private void add(MessageCopy.Temporary copy) {
