@@ -18,6 +18,9 @@ build() {
 
 holdfast() { "$root/holdfast" "$@"; }
 
+# up_optimized OPTION...: nodes that compile as a server does. NODE_JAVA_OPTIONS adds Java options, or overrides the usual ones.
+up_optimized() { env ${NODE_JAVA_OPTIONS:+"_JAVA_OPTIONS=$NODE_JAVA_OPTIONS"} "$root/holdfast" up --optimize "$@"; }
+
 # up NAME: starts three nodes on this machine, which stop when the script ends. Sets cluster, address, pids (one per line).
 up() {
   cluster=$work/$1
@@ -26,7 +29,7 @@ up() {
   trap 'exit 1' INT TERM
   mkdir -p "$work"
   rm -rf "$cluster"
-  holdfast up --optimize --dir "$cluster" --port 21400 > "$work/up.log"
+  up_optimized --dir "$cluster" --port 21400 > "$work/up.log"
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log")
 }
 
@@ -47,7 +50,7 @@ down_shared() { down_nodes shared; }
 # up_nodes FOLDER PORT
 up_nodes() {
   rm -rf "${work:?}/$1"
-  holdfast up --optimize --dir "$work/$1" --port "$2" > "$work/up.log" 2>&1
+  up_optimized --dir "$work/$1" --port "$2" > "$work/up.log" 2>&1
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
   servers=127.0.0.1:$2,127.0.0.1:$(($2 + 10)),127.0.0.1:$(($2 + 20))
   kafka_ports=127.0.0.1:$(($2 + 1692)),127.0.0.1:$(($2 + 1702)),127.0.0.1:$(($2 + 1712))
@@ -191,7 +194,7 @@ compare_deliveries() {
 # start_gateway PREFIX USUAL_PORT [FOLDER PORT]: starts $nodes nodes. Sets pids, and servers: a protocol's addresses, each after PREFIX.
 start_gateway() {
   rm -rf "${work:?}/${3:-holdfast}"
-  holdfast up --optimize --dir "$work/${3:-holdfast}" --port "${4:-21400}" --nodes "$nodes" > "$work/up.log" 2>&1 ||
+  up_optimized --dir "$work/${3:-holdfast}" --port "${4:-21400}" --nodes "$nodes" > "$work/up.log" 2>&1 ||
     { cat "$work/up.log" >&2; exit 1; }
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
   servers=$(for i in $(seq "$nodes"); do echo "${1}127.0.0.1:$(($2 + ${4:-21400} - 7410 + 10 * i))"; done | paste -sd, -)

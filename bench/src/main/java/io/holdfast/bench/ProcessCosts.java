@@ -100,7 +100,8 @@ public final class ProcessCosts {
                 (double) (after.bytesToDisk - before.bytesToDisk) / bytes);
     }
 
-    private static double cpuSeconds(String pid) throws IOException {
+    /** @param pid a folder of {@code /proc}: a process id, or {@code PID/task/TID} for one thread */
+    public static double cpuSeconds(String pid) throws IOException {
         String stat = Files.readString(Path.of("/proc", pid, "stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" "); // a name can have any character
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;

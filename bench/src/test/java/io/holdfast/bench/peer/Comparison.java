@@ -1,12 +1,16 @@
 package io.holdfast.bench.peer;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.bench.ConsumeLoad;
 import io.holdfast.bench.HoldfastTarget;
 import io.holdfast.bench.LoadResult;
+import io.holdfast.bench.LoadShape;
 import io.holdfast.bench.ProcessCosts;
 import io.holdfast.bench.ProduceLoad;
 import io.holdfast.bench.Target;
 import io.holdfast.client.HoldfastClient;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,17 +18,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
 
 /**
  * Runs the loads of bench/compare.sh on clusters that run side by side. The systems take turns in each round, so a machine whose speed drifts
- * affects all alike, and all have the same warm client. Arguments are KEY=VALUE: systems, clients, workloads, rounds, seconds, warm, results,
- * and for each cluster NAME.pids, NAME.kafka and NAME.holdfast.
+ * affects all alike, and all have the same warm client. Arguments are KEY=VALUE: systems, clients, workloads, rounds, seconds, warm, first,
+ * ages, results, and for each cluster NAME.pids, NAME.kafka and NAME.holdfast.
  */
 final class Comparison {
     private static final String READ_TOPIC = "read";
+    private static final String AGING_TOPIC = "aging";
+    private static final int STEP_SECONDS = 10;
     private static final double READ_MEGABYTES = 500;
     private static final Duration FILL_STEP = Duration.ofSeconds(2);
     private static final long IDLE_STEP_MS = 500;
@@ -36,8 +46,21 @@ final class Comparison {
     private final Set<String> filled = new HashSet<>();
     private int topics;
 
-    /** One load from one client on one system. */
-    private record Cell(Workload workload, String client, String system) {
+    private record Measurement(LoadResult load, double activationSeconds, double compilerPercent) {
+        String toJson() throws IOException {
+            return ((ObjectNode) new ObjectMapper().readTree(load.toJson()))
+                    .put("activationSeconds", activationSeconds)
+                    .put("compilerPercent", compilerPercent)
+                    .toPrettyString();
+        }
+    }
+
+    /**
+     * One load from one client on one system.
+     *
+     * @param age seconds of load that the cluster has had before; 0 for the loads that follow all ages
+     */
+    private record Cell(Workload workload, String client, String system, int age) {
         String cluster() {
             return isFlushing() ? "kafka" : system;
         }
@@ -56,7 +79,7 @@ final class Comparison {
         }
 
         String name() {
-            return workload.id() + "_" + client + "-" + system;
+            return (age > 0 ? "age" + age : workload.id()) + "_" + client + "-" + system;
         }
     }
 
@@ -74,17 +97,36 @@ final class Comparison {
     }
 
     private void run() throws Exception {
-        List<Cell> cells = cells();
-        // Round 0 warms the servers. A system that a load overwhelms is measured once, since it needs long to recover.
-        for (int round = 0; round <= Integer.parseInt(given.get("rounds")); round++) {
+        int loaded = Integer.parseInt(given.get("first"));
+        for (int age : words("ages").stream().map(Integer::valueOf).toList()) {
+            List<Cell> cells = words("systems").stream()
+                    .map(system -> new Cell(Workload.RATE16, "kafka", system, age))
+                    .filter(cell -> !cell.isFlushing())
+                    .toList();
+            for (Cell cell : cells) {
+                for (int second = loaded; second < age; second += STEP_SECONDS) {
+                    Duration time = Duration.ofSeconds(STEP_SECONDS).minus(cell.workload().warmUp());
+                    print(cell.system() + " from second " + second, measure(cell, time));
+                }
+            }
+            loaded = Math.max(loaded, age);
+            runRounds(new ArrayList<>(cells), 1);
+        }
+        runRounds(cells(), 0);
+    }
+
+    /** Round 0 warms the servers. A system that a load overwhelms is measured once, since it needs long to recover. */
+    private void runRounds(List<Cell> cells, int firstRound) throws Exception {
+        for (int round = firstRound; round <= Integer.parseInt(given.get("rounds")); round++) {
             Duration time = Duration.ofSeconds(Long.parseLong(given.get(round == 0 ? "warm" : "seconds")));
             for (Cell cell : List.copyOf(cells)) {
-                LoadResult result = measure(cell, time);
-                System.out.println(round + " " + cell.name() + ": " + String.join("; ", result.summary()));
+                awaitIdle();
+                Measurement result = measure(cell, time);
+                print(round + " " + cell.name(), result);
                 if (round > 0) {
                     Files.writeString(
                             Path.of(given.get("results"), cell.name() + "-" + round + ".json"), result.toJson());
-                    if (result.recordsPerSecond() < 0.7 * cell.workload().rate()) {
+                    if (result.load().recordsPerSecond() < 0.7 * cell.workload().rate()) {
                         cells.remove(cell);
                     }
                 }
@@ -92,13 +134,29 @@ final class Comparison {
         }
     }
 
+    private static void print(String title, Measurement result) {
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %s; compilers %.0f %%; first acknowledgements after %.1f s%n",
+                title,
+                String.join("; ", result.load().summary()),
+                result.compilerPercent(),
+                result.activationSeconds());
+    }
+
+    private List<String> words(String key) {
+        return Arrays.stream(given.get(key).split(" ", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
+    }
+
     private List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
-        for (String workload : given.get("workloads").split(" ", -1)) {
+        for (String workload : words("workloads")) {
             String[] nameAndPeer = workload.split(":", 2);
-            for (String client : given.get("clients").split(" ", -1)) {
-                for (String system : given.get("systems").split(" ", -1)) {
-                    Cell cell = new Cell(Workload.of(nameAndPeer[0]), client, system);
+            for (String client : words("clients")) {
+                for (String system : words("systems")) {
+                    Cell cell = new Cell(Workload.of(nameAndPeer[0]), client, system, 0);
                     if (nameAndPeer.length == 1 || !cell.cluster().equals("kafka") || system.equals(nameAndPeer[1])) {
                         cells.add(cell);
                     }
@@ -109,7 +167,7 @@ final class Comparison {
         return cells;
     }
 
-    private LoadResult measure(Cell cell, Duration time) throws Exception {
+    private Measurement measure(Cell cell, Duration time) throws Exception {
         String servers = given.get(cell.cluster() + "." + cell.client());
         if (cell.isKafkaClient()) {
             Map<String, String> topic = cell.isFlushing() ? Map.of("flush.messages", "1") : Map.of();
@@ -121,25 +179,45 @@ final class Comparison {
         }
     }
 
-    private LoadResult measure(Cell cell, Duration time, Target target) throws Exception {
+    private Measurement measure(Cell cell, Duration time, Target target) throws Exception {
+        String pids = given.get(cell.cluster() + ".pids");
         ProcessCosts costs = new ProcessCosts(
-                Arrays.stream(given.get(cell.cluster() + ".pids").split(",", -1))
-                        .map(Long::valueOf)
-                        .toList());
+                Arrays.stream(pids.split(",", -1)).map(Long::valueOf).toList());
         boolean reads = cell.workload() == Workload.READ;
-        String topic = reads ? READ_TOPIC : "load" + topics++;
-        target.createTopic(topic, cell.workload().partitions(), 3);
+        String topic = reads ? READ_TOPIC : cell.age() > 0 ? AGING_TOPIC : "load" + topics++;
+        LoadShape shape = cell.workload().shape(topic, cell.isKafkaClient(), time);
+        double activationSeconds = activate(target, shape);
         if (reads && filled.add(cell.cluster())) {
             fill(cell, target, costs);
+            awaitIdle();
         }
-        awaitIdle();
-        var shape = cell.workload().shape(topic, cell.isKafkaClient(), time);
-        if (reads) {
-            return new ConsumeLoad(shape, true).run(target, costs, interval -> {});
+        DoubleSupplier compilerPercent = new ServerTime(pids).compilerPercent();
+        LoadResult load = reads
+                ? new ConsumeLoad(shape, true).run(target, costs, interval -> {})
+                : new ProduceLoad(shape).run(target, costs, interval -> {});
+        Measurement result = new Measurement(load, activationSeconds, compilerPercent.getAsDouble());
+        if (!reads && cell.age() == 0) {
+            target.deleteTopic(topic);
         }
-        LoadResult result = new ProduceLoad(shape).run(target, costs, interval -> {});
-        target.deleteTopic(topic);
         return result;
+    }
+
+    /** Creates the topic, and returns the seconds until each partition has acknowledged a record. NaN if one has failed. */
+    private static double activate(Target target, LoadShape shape) throws Exception {
+        long began = System.nanoTime();
+        target.createTopic(shape.topic(), shape.partitions(), 3);
+        try (Target.Sink sink = target.produce(shape)) {
+            BlockingQueue<Boolean> stored = new LinkedBlockingQueue<>();
+            for (int partition = 0; partition < shape.partitions(); partition++) {
+                sink.send(partition, new byte[shape.recordBytes()], failure -> stored.add(failure == null));
+            }
+            for (int i = 0; i < shape.partitions(); i++) {
+                if (!stored.take()) {
+                    return Double.NaN;
+                }
+            }
+            return (System.nanoTime() - began) / 1e9;
+        }
     }
 
     /** Gives each system about the same amount to read, since the consumer starts again at the end. */

@@ -24,6 +24,8 @@ final class ComparisonTable {
 
     private final Map<String, Map<String, List<JsonNode>>> results;
     private final StringBuilder text = new StringBuilder();
+    /** Waits for the first row of its table. */
+    private final StringBuilder heading = new StringBuilder();
 
     private ComparisonTable(Map<String, Map<String, List<JsonNode>>> results) {
         this.results = results;
@@ -47,28 +49,42 @@ final class ComparisonTable {
         for (String client : List.of("kafka", "holdfast")) {
             heading(client.equals("kafka") ? "Kafka's client" : "Holdfast's client");
             for (Workload workload : Workload.values()) {
-                String name = workload.id() + "_" + client;
-                if (workload.rate() == 0) {
-                    row(name, workload.title() + ", MB/s", runs -> figure(runs, RATE) + cost(runs));
-                } else {
-                    row(
-                            name,
-                            workload.title() + ", p50 in ms",
-                            runs -> figure(runs, "/acknowledgement/p50Ms") + cost(runs) + shortfall(runs, workload));
-                    row(name, "the same, p99", runs -> figure(runs, "/acknowledgement/p99Ms"));
-                }
+                rows(workload.id() + "_" + client, workload.title(), workload);
             }
         }
         heading("A new cluster and a new client of Kafka write to 16 partitions");
         row("first", "first load, MB/s", runs -> figure(runs, RATE) + cost(runs));
         row("first", "seconds 30 to 40, MB/s", runs -> afterHalfAMinute(runs.get(0)));
+        heading("Cold and warm: " + Workload.RATE16.title());
+        results.keySet().stream()
+                .filter(name -> name.startsWith("age"))
+                .map(name -> Integer.valueOf(name.replaceAll("\\D", "")))
+                .sorted()
+                .forEach(age -> rows("age" + age + "_kafka", "after " + age + " s of load", Workload.RATE16));
         return text.toString();
     }
 
+    private void rows(String name, String title, Workload workload) {
+        if (workload.rate() == 0) {
+            row(name, title + ", MB/s", runs -> figure(runs, RATE) + cost(runs));
+        } else {
+            row(
+                    name,
+                    title + ", p50 in ms",
+                    runs -> figure(runs, "/acknowledgement/p50Ms") + cost(runs) + shortfall(runs, workload));
+            row(name, "the same, p99", runs -> figure(runs, "/acknowledgement/p99Ms"));
+        }
+        row(name, "the compilers' share of the servers' time, %", runs -> figure(runs, "/compilerPercent"));
+        if (workload.hasManyPartitions()) {
+            row(name, "first acknowledgement of all new partitions, s", runs -> figure(runs, "/activationSeconds"));
+        }
+    }
+
     private void heading(String title) {
-        text.append("\n## ").append(title).append("\n\n| load |");
-        SYSTEMS.forEach(system -> text.append(' ').append(system.getValue()).append(" |"));
-        text.append("\n|---|").append("---|".repeat(SYSTEMS.size())).append('\n');
+        heading.setLength(0);
+        heading.append("\n## ").append(title).append("\n\n| load |");
+        SYSTEMS.forEach(system -> heading.append(' ').append(system.getValue()).append(" |"));
+        heading.append("\n|---|").append("---|".repeat(SYSTEMS.size())).append('\n');
     }
 
     private void row(String name, String title, Function<List<JsonNode>, String> cell) {
@@ -76,7 +92,8 @@ final class ComparisonTable {
         if (systems == null) {
             return;
         }
-        text.append("| ").append(title).append(" |");
+        text.append(heading).append("| ").append(title).append(" |");
+        heading.setLength(0);
         for (var system : SYSTEMS) {
             List<JsonNode> runs = systems.get(system.getKey());
             text.append(' ')

@@ -48,7 +48,6 @@ final class KafkaTarget implements Target {
         try (Admin admin = Admin.create(properties())) {
             NewTopic wanted = new NewTopic(topic, partitions, (short) (replicas == 0 ? 3 : replicas));
             admin.createTopics(List.of(wanted.configs(topicSettings))).all().get();
-            Thread.sleep(1000); // until all brokers know the topic
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof TopicExistsException)) {
                 throw e;
@@ -90,7 +89,8 @@ final class KafkaTarget implements Target {
     }
 
     @Override
-    public Source consume(String topic, boolean fromStart) {
+    public Source consume(String topic, boolean fromStart) throws InterruptedException {
+        Thread.sleep(1000); // until all brokers know a new topic
         KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(properties(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
         List<TopicPartition> all = IntStream.range(

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -25,7 +27,7 @@ final class Rounds {
     private final int rounds;
 
     /** The processor times are per message. */
-    record Sample(double perSecond, double serverMicros, double clientMicros) {}
+    record Sample(double perSecond, double serverMicros, double clientMicros, double compilerPercent) {}
 
     interface Connector<T> {
         T connect(String addresses, Rounds rounds) throws Exception;
@@ -44,6 +46,7 @@ final class Rounds {
 
     /** @param work returns the number of its messages */
     Sample measure(Callable<Long> work) throws Exception {
+        DoubleSupplier compilerPercent = servers.compilerPercent();
         long serverMs = servers.cpuMs();
         long clientMs = client.cpuMs();
         long began = System.nanoTime();
@@ -51,7 +54,8 @@ final class Rounds {
         return new Sample(
                 messages * 1e9 / (System.nanoTime() - began),
                 (servers.cpuMs() - serverMs) * 1e3 / messages,
-                (client.cpuMs() - clientMs) * 1e3 / messages);
+                (client.cpuMs() - clientMs) * 1e3 / messages,
+                compilerPercent.getAsDouble());
     }
 
     /** The threads of clients would keep the process alive. */
@@ -83,11 +87,12 @@ final class Rounds {
         }
     }
 
-    /** The ratios refer to the first variant. */
+    /** The ratios refer to the first variant. The cold figures are those of the warm-up. */
     void compare(String title, List<String> variants, Load load) throws Exception {
         Map<String, List<Sample>> samples = new LinkedHashMap<>();
+        Map<String, Sample> cold = new HashMap<>();
         for (String variant : variants) {
-            load.run(variant, warm);
+            cold.put(variant, load.run(variant, warm));
             samples.put(variant, new ArrayList<>());
         }
         List<String> order = new ArrayList<>(variants);
@@ -98,27 +103,31 @@ final class Rounds {
             Collections.rotate(order, 1);
         }
         System.out.println("| " + title
-                + " | messages/s | range | ratio | servers' CPU us per message | client's CPU us per message |");
-        System.out.println("|---|---|---|---|---|---|");
+                + " | messages/s | range | ratio | servers' CPU us per message | client's CPU us per message |"
+                + " compilers, % | cold: messages/s | compilers, % |");
+        System.out.println("|" + "---|".repeat(9));
         double base = median(samples.get(variants.get(0)), Sample::perSecond);
-        samples.forEach((variant, runs) -> row(variant, runs, base));
+        samples.forEach((variant, runs) -> row(variant, runs, cold.get(variant), base));
         System.out.println();
     }
 
-    private static void row(String variant, List<Sample> runs, double basePerSecond) {
+    private static void row(String variant, List<Sample> runs, Sample cold, double basePerSecond) {
         DoubleSummaryStatistics range =
                 runs.stream().mapToDouble(Sample::perSecond).summaryStatistics();
         double perSecond = median(runs, Sample::perSecond);
         System.out.printf(
                 Locale.ROOT,
-                "| %s | %,.0f | %,.0f to %,.0f | %.2f | %.1f | %.1f |%n",
+                "| %s | %,.0f | %,.0f to %,.0f | %.2f | %.1f | %.1f | %.0f | %,.0f | %.0f |%n",
                 variant,
                 perSecond,
                 range.getMin(),
                 range.getMax(),
                 perSecond / basePerSecond,
                 median(runs, Sample::serverMicros),
-                median(runs, Sample::clientMicros));
+                median(runs, Sample::clientMicros),
+                median(runs, Sample::compilerPercent),
+                cold.perSecond(),
+                cold.compilerPercent());
     }
 
     private static double median(List<Sample> runs, ToDoubleFunction<Sample> figure) {

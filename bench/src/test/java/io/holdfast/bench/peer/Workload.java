@@ -44,13 +44,18 @@ enum Workload {
         return title;
     }
 
-    int partitions() {
-        return partitions;
-    }
-
     /** Records per second; 0 is full speed. */
     int rate() {
         return rate;
+    }
+
+    boolean hasManyPartitions() {
+        return partitions > 16;
+    }
+
+    /** How long each run lasts before it is measured. */
+    Duration warmUp() {
+        return Duration.ofSeconds(hasManyPartitions() ? 5 : 2);
     }
 
     Map<String, String> kafkaProducerSettings() {
@@ -69,7 +74,7 @@ enum Workload {
                 isKafkaClient ? 1 : ownBatch,
                 Duration.ZERO,
                 "none",
-                Duration.ofSeconds(partitions > 16 ? 5 : 2),
+                warmUp(),
                 measured);
     }
 }
