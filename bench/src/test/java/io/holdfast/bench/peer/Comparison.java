@@ -105,7 +105,8 @@ final class Comparison {
                     .toList();
             for (Cell cell : cells) {
                 for (int second = loaded; second < age; second += STEP_SECONDS) {
-                    Duration time = Duration.ofSeconds(STEP_SECONDS).minus(cell.workload().warmUp());
+                    Duration time = Duration.ofSeconds(STEP_SECONDS)
+                            .minus(cell.workload().warmUp());
                     print(cell.system() + " from second " + second, measure(cell, time));
                 }
             }
