@@ -35,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PromotedStateTest {
     private static final Instant LATER = Instant.now().plus(Duration.ofDays(1));
     private static final Binding AUDIT = Binding.toQueue("amq.topic", "audit", "prices.#");
+    private static final String COMPACTED_PRICES =
+            "topic create prices --subjects prices.> --compact --compact-after 1s --compact-within 1s";
 
     private Site main;
     private Site standby;
@@ -79,6 +81,15 @@ class PromotedStateTest {
             return client.topics().list().stream().anyMatch(one -> one.name().equals(topic))
                     ? client.mirrors().describe(topic).partitions().get(0).end()
                     : -1;
+        }
+
+        List<String> prices() {
+            return new String(run("consume prices").out(), UTF_8).lines().toList();
+        }
+
+        boolean hasTriedToCompact() {
+            return prices().size() < 3
+                    || new String(run("topic describe prices").out(), UTF_8).contains("kept for a bound queue");
         }
 
         /** Empties the bound queue, and returns all that it has got when no price waits for it. */
@@ -247,20 +258,27 @@ class PromotedStateTest {
     }
 
     @Test
-    void shouldWaitUntilBoundQueuesHaveTheRecordsThatTheMirrorMayCompact() throws Exception {
-        main.run("topic create prices --subjects prices.> --compact");
+    void shouldNotCompactRecordsThatWaitForBoundQueuesAtTheSource() throws Exception {
+        main.run(COMPACTED_PRICES);
         fillBoundQueue();
-        standby.mirror(main, "*", () -> standby.client.mirrors().known().size() >= 2);
-        String promote = "mirror promote * --quiet-time 1ms --from " + main.node.address();
+        standby.mirror(main, "*", () -> standby.end("prices") == 3 && standby.end("audit") == 1 && standby.hasTriedToCompact());
+        main.run("mirror demote *");
 
-        await(() -> CommandRun.of((promote + " --timeout 2s -a " + standby.node.address()).split(" "))
-                .err()
-                .contains("its records wait for bound queues"));
+        standby.takeOver(main, "*");
 
-        assertThat(main.client.mirrors().describe("prices").status().isReadOnly())
-                .isFalse();
-        main.run("consume audit --queue declared --follow -n 3");
-        assertThat(standby.run(promote).out()).asString(UTF_8).contains("promoted topic prices");
+        assertThat(standby.audit()).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void shouldCompactAMirrorOnceTheSourceHasRelayedItsRecords() throws Exception {
+        main.run(COMPACTED_PRICES);
+        fillBoundQueue();
+        standby.mirror(main, "prices", () -> standby.end("prices") == 3 && standby.hasTriedToCompact());
+        assertThat(standby.prices()).containsExactly("1", "2", "3");
+
+        main.audit();
+
+        standby.mirror(main, "prices", () -> standby.prices().equals(List.of("3")));
     }
 
     /** The queue takes the first of three prices of one key, and the others wait. */

@@ -17,7 +17,6 @@ import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.client.SettledRetention;
-import io.holdfast.client.StreamBackups;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -152,13 +151,13 @@ class RecordHoldersTest {
         client.mirrors().beginPromotion(client.mirrors().describe("copy").status(), 0);
         MirrorStatus copy = client.mirrors().describe("copy").status();
 
-        client.backups().streams().copyGaps("copy", copy.epoch(), StreamBackups.before(gaps, 1));
+        client.backups().streams().copyGaps("copy", copy.epoch(), gaps);
 
-        assertThat(client.streams().describe("copy").records()).isEqualTo(2);
+        assertThat(client.streams().describe("copy").records()).isEqualTo(1);
         awaitHolder("copy", "a bound queue", 0);
         assertThat(run("consume copy").lines()).containsExactly("a", "b", "c");
         client.mirrors().finishPromotion(copy);
-        while (logStart("copy") < 1) {
+        while (logStart("copy") < 2) {
             Thread.sleep(100);
         }
     }

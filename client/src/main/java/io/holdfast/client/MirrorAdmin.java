@@ -211,8 +211,16 @@ public final class MirrorAdmin {
 
     /** Has no effect if the partition ends at another offset than the part begins. Returns its end in either case. */
     public long copyBatches(MirroredTopic target, int partition, Part part) {
-        CopyBatchesRequest request = CopyBatchesRequest.newBuilder()
-                .setEpoch(target.status().epoch())
+        return copyBatches(target, partition, part, CopyBatchesRequest.newBuilder());
+    }
+
+    /** @param relayed see {@link MirroredTopic.Partition}. The target keeps all records from this offset on, wherever it ends */
+    public long copyBatches(MirroredTopic target, int partition, Part part, long relayed) {
+        return copyBatches(target, partition, part, CopyBatchesRequest.newBuilder().setRelayedOffset(relayed));
+    }
+
+    private long copyBatches(MirroredTopic target, int partition, Part part, CopyBatchesRequest.Builder builder) {
+        CopyBatchesRequest request = builder.setEpoch(target.status().epoch())
                 .setBatches(BackupAdmin.placed(target.status().partition(partition), part.from(), part.batches()))
                 .setNextOffset(part.next())
                 .setStartOffset(part.start())

@@ -38,6 +38,7 @@ public record MirroredTopic(
      * @param leader an address
      * @param scheduled the number of scheduled records; 0 from nodes of version 0.2
      * @param relayState see {@link BackupCut.Partition}
+     * @param relayed no record before this offset waits for a bound queue, here or at the source of this topic
      */
     public record Partition(
             String problem,
@@ -51,7 +52,8 @@ public record MirroredTopic(
             long missed,
             String leader,
             long scheduled,
-            byte[] relayState) {
+            byte[] relayState,
+            long relayed) {
         public Partition(
                 String problem,
                 long start,
@@ -75,7 +77,8 @@ public record MirroredTopic(
                     missed,
                     leader,
                     0,
-                    new byte[0]);
+                    new byte[0],
+ unrelayed.isEmpty() ? end : unrelayed.get(0));
         }
 
         /** How many offsets from this one on can have committed records. */

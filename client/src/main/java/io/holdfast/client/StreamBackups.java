@@ -38,16 +38,6 @@ public final class StreamBackups {
         return ProjectBackups.parse(StreamGaps.parser(), gaps).getTopicId();
     }
 
-    /** The part of some gaps that is before an offset. */
-    public static byte[] before(byte[] gaps, long offset) {
-        StreamGaps all = ProjectBackups.parse(StreamGaps.parser(), gaps);
-        StreamGaps.Builder part = all.toBuilder().clearBounds();
-        for (int i = 0; i < all.getBoundsCount() && all.getBounds(i) < offset; i += 2) {
-            part.addBounds(all.getBounds(i)).addBounds(Math.min(offset, all.getBounds(i + 1)));
-        }
-        return part.build().toByteArray();
-    }
-
     /**
      * @param mirrorEpoch 0 for a restore
      * @return false if nothing was deleted, because the copy lacks later records

@@ -2,8 +2,6 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.client.ExportedPage;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.MirroredTopic;
-import io.holdfast.client.StreamBackups;
 import io.holdfast.client.Topic;
 import io.holdfast.record.WallClock;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +24,7 @@ final class GapCopy {
         }
         ExportedPage page = waiting == null ? source.backups().streams().exportGaps(stream, "") : waiting;
         waiting = null;
-        // The source keeps the later ones in its log while bound queues wait for them, and a promotion needs them too.
-        MirroredTopic.Partition from = both.from().partitions().get(0);
-        long relayed =
-                from.unrelayed().isEmpty() ? from.end() : from.unrelayed().get(0);
         while (page.items().stream()
-                .map(gaps -> StreamBackups.before(gaps, relayed))
                 .allMatch(gaps -> target.backups()
                         .streams()
                         .copyGaps(both.to().name(), both.to().status().epoch(), gaps))) {

@@ -71,7 +71,7 @@ final class PartitionCopy {
         boolean hasAnswered = mayStart && (!isDue || start(from, to));
         lagRecords = source.offsetsFrom(end);
         if (stream != null) {
-            stream.update(to, source.start(), completeMs);
+            stream.update(to, source, completeMs);
             if (stream.works(source.end())) {
                 problem = "";
                 measure(source, timeMs);
@@ -100,7 +100,7 @@ final class PartitionCopy {
         try {
             if (source.start() > end) {
                 end = client.mirrors()
-                        .copyBatches(to, number, new MirrorAdmin.Part(end, List.of(), end, source.start()));
+                        .copyBatches(to, number, new MirrorAdmin.Part(end, List.of(), end, source.start()), source.relayed());
             }
             long last = target.recordsEnd() - 1;
             SourceCheck check = new SourceCheck(

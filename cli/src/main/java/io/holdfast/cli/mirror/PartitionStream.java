@@ -27,6 +27,10 @@ final class PartitionStream {
     /** 0 if the target has nothing to delete. */
     private long trimTo;
 
+    /** That of the source. Each call reports it. */
+    private long relayed;
+
+    private boolean isReportDue;
     private boolean isSending;
     private boolean hasStored;
     private @Nullable String failure;
@@ -45,14 +49,21 @@ final class PartitionStream {
     }
 
     /** Passes on what a round has found. */
-    synchronized void update(MirroredTopic described, long sourceStart, long completeMs) {
+    synchronized void update(MirroredTopic described, MirroredTopic.Partition source, long completeMs) {
         target = described;
         check.completeAt(completeMs);
-        if (check.isVerified()
-                && sourceStart > described.partitions().get(partition).start()) {
-            trimTo = Math.min(sourceStart, queue.stored());
-            sendSoon();
+        relayed = source.relayed();
+        if (!check.isVerified()) {
+            return;
         }
+        MirroredTopic.Partition copy = described.partitions().get(partition);
+        if (source.start() > copy.start()) {
+            trimTo = Math.min(source.start(), queue.stored());
+        }
+        boolean removesByItself = described.keepTombstones() != null
+                || described.status().topic().config().stream() != null;
+        isReportDue = removesByItself && copy.relayed() < Math.min(relayed, copy.end());
+        sendSoon();
     }
 
     /** -1 if it takes no records now. */
@@ -112,7 +123,7 @@ final class PartitionStream {
     }
 
     private void sendSoon() {
-        if (!isSending && failure == null && (queue.read() > queue.stored() || trimTo > 0)) {
+        if (!isSending && failure == null && (queue.read() > queue.stored() || trimTo > 0 || isReportDue)) {
             isSending = true;
             senders.execute(this::send);
         }
@@ -121,16 +132,19 @@ final class PartitionStream {
     private void send() {
         MirrorAdmin.Part part;
         MirroredTopic to;
+        long reported;
         synchronized (this) {
             if (failure != null) {
                 return;
             }
             part = queue.next(callBytes, trimTo);
             trimTo = 0;
+            isReportDue = false;
             to = target;
+            reported = relayed;
         }
         try {
-            sent(part, cluster.copyBatches(to, partition, part));
+            sent(part, cluster.copyBatches(to, partition, part, reported));
         } catch (RuntimeException e) {
             failed(part, e);
         }

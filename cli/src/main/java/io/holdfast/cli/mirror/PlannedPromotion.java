@@ -32,7 +32,6 @@ final class PlannedPromotion implements AutoCloseable {
     private final Notes notes = new Notes();
     private final MirrorRun run;
     private final SourceState state;
-    private final RelayCheck relay;
     private final Set<String> demoted = new TreeSet<>();
     private final Stopwatch quiet = Stopwatch.createStarted();
     private long sumOfEnds = -1;
@@ -58,7 +57,6 @@ final class PlannedPromotion implements AutoCloseable {
         run = new MirrorRun(client, source, choice, 0, notes);
         run.setPromoting();
         state = new SourceState(client, source, choice, notes);
-        relay = new RelayCheck(source, choice);
     }
 
     void run() throws IOException, InterruptedException {
@@ -137,15 +135,22 @@ final class PlannedPromotion implements AutoCloseable {
                         "promote the source first: its topic " + both.from().name() + " is a mirror itself");
             }
         }
-        String behind = relay.deletedHomes();
+        String behind = deletedHomes();
         behind = behind.isEmpty() ? first(topic -> topic.isClose() ? "" : "it has not caught up") : behind;
-        behind = behind.isEmpty() ? first(this::compacted) : behind;
         return behind.isEmpty() ? members() : behind;
     }
 
-    private String compacted(TopicCopy topic) {
-        Lineage both = topic.lineage();
-        return both == null ? "" : relay.compacted(both.from());
+    /** A mirror does not see deleted topics, so their records must reach their bound queues at the source. */
+    private String deletedHomes() {
+        HoldfastClient other = source.client();
+        return other == null
+                ? ""
+                : other.cluster().health().deletedHomes().stream()
+                        .filter(home -> choice.includes(home.name()))
+                        .map(home -> "the deleted topic " + home.name()
+                                + " has records for bound queues at the source (see holdfast doctor there)")
+                        .findFirst()
+                        .orElse("");
     }
 
     private String members() throws IOException {
@@ -177,7 +182,7 @@ final class PlannedPromotion implements AutoCloseable {
         }
         String behind =
                 first(topic -> topic.isComplete() ? "" : "it lacks records, or the source has an open transaction");
-        behind = behind.isEmpty() ? relay.deletedHomes() : behind;
+        behind = behind.isEmpty() ? deletedHomes() : behind;
         if (!behind.isEmpty()) {
             return behind;
         }

@@ -83,7 +83,8 @@ public final class MirrorMessages {
                 one.getMissed(),
                 one.getLeaderAddress(),
                 one.getScheduled(),
-                one.getRelayState().toByteArray());
+                one.getRelayState().toByteArray(),
+                one.hasRelayedOffset() ? one.getRelayedOffset() : one.getUnrelayedCount() > 0 ? one.getUnrelayed(0) : one.getStableOffset());
     }
 
     public static QueuePositionCut toProto(BackupCut.QueuePosition position) {

@@ -25,7 +25,7 @@ public final class Mirrors {
 
     /** Whether the topic is a copy that is yet to learn which of its records wait for bound queues. That part is copied last. */
     public static boolean awaitsRelayState(TopicRow topic) {
-        return isRestoring(topic) || topic.getMirror().getRole() == MirrorRole.MIRROR_ROLE_PROMOTING;
+        return isRestoring(topic) || follows(topic) || topic.getMirror().getRole() == MirrorRole.MIRROR_ROLE_PROMOTING;
     }
 
     public static boolean isReadOnly(@Nullable TopicRow topic) {

@@ -172,6 +172,7 @@ final class MirrorViews {
                                     .setFloor(GroupStart.of(group).in(replica.queues()))
                                     .build());
         }
+        TopicRow topic = node.state().image().topic(request.getTopicId());
         ReplicaLog log = replica.log();
         long start = log.startOffset();
         long stable = Math.max(start, replica.stableOffset());
@@ -183,6 +184,7 @@ final class MirrorViews {
                 .addAllSkipped(log.skipped().bounds())
                 .addAllUnrelayed(PartitionCuts.unrelayed(replica, stable))
                 .setRelayState(replica.relay().cut(stable).toByteString())
+                .setRelayedOffset(topic == null ? 0 : Math.min(stable, replica.relay().keptFrom(topic)))
                 .setPromotedAt(log.mirror().getPromotedAt())
                 .setMissed(log.mirror().getMissed())
                 .setScheduled(replica.schedule().records())

@@ -4,7 +4,6 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
@@ -144,8 +143,7 @@ public final class RecordHolders {
             case QUEUE_GROUP -> neededByQueueGroups(replica);
             case CONSUMER_GROUP -> unread;
             case SNAPSHOT -> neededBySnapshots(replica);
-            case BOUND_QUEUE ->
-                Mirrors.awaitsRelayState(topic) ? UNKNOWN : replica.relay().needed();
+            case BOUND_QUEUE -> replica.relay().keptFrom(topic);
             case SESSION -> {
                 SessionNeeds needs = sessions.get();
                 yield needs == null

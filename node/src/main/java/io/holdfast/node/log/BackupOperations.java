@@ -106,8 +106,15 @@ public final class BackupOperations {
         check(request.getBatches());
         checkOffset(request.getNextOffset());
         checkOffset(request.getStartOffset());
+        checkOffset(request.getRelayedOffset());
         List<Placed> batches = batches(request.getBatches());
         PartitionReplica replica = batches.isEmpty() ? appends.leaderReplica(group) : appends.leaderWithSpace(group);
+        replica.relay()
+                .setRelayedAtSource(
+                        request.getEpoch(), request.hasRelayedOffset() ? request.getRelayedOffset() : Long.MAX_VALUE);
+        if (request.hasRelayedOffset() && isOnlyReport(request)) { // a hibernated partition stays closed
+            return replica.quietBarrier().thenApply(ok -> replica.log().nextOffset());
+        }
         MirrorCopy copy = MirrorCopy.newBuilder()
                 .setEpoch(request.getEpoch())
                 .setFromOffset(request.getBatches().getFirstOffset())
@@ -118,6 +125,13 @@ public final class BackupOperations {
                 ? Long.MAX_VALUE
                 : replica.nowMs() - LIVE_AGE_MS_MAX;
         return limited(() -> counted(group, batches, replica.commands().copy(copy, batches, liveFromMs)));
+    }
+
+    private static boolean isOnlyReport(CopyBatchesRequest request) {
+        RestoreBatchesRequest batches = request.getBatches();
+        return batches.getBatchesCount() + batches.getPlacedBatchesCount() == 0
+                && request.getNextOffset() <= batches.getFirstOffset()
+                && request.getStartOffset() == 0;
     }
 
     /** For a mirror whose partition this node leads. Neither its limits nor its subjects apply. */
