@@ -17,6 +17,7 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.Node;
+import io.holdfast.record.BackupSources;
 import io.holdfast.v1.RetainedMessage;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -111,7 +112,7 @@ class PartialViewTest {
             MirroredTopic source = admin.mirrors().describe("own");
             MirroredTopic forged = new MirroredTopic(
                     source.status(),
-                    MirrorStatus.BACKUP + "any/1",
+                    BackupSources.of("any", 1),
                     source.definition(),
                     null,
                     source.formerSubjects(),

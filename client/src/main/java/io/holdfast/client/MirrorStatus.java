@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.record.BackupSources;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +22,6 @@ public record MirrorStatus(
         long skip,
         List<String> queueGroups,
         @Nullable Progress progress) {
-    /** How the source of a topic begins that a restore has created. */
-    public static final String BACKUP = "backup:";
-
     /** What the topic accepts. */
     public enum Role {
         /** It has never been read-only. */
@@ -54,7 +52,7 @@ public record MirrorStatus(
 
     /** Whether a restore has created the topic. It is read-only until that has ended. */
     public boolean isFromBackup() {
-        return source.startsWith(BACKUP);
+        return BackupSources.isBackup(source);
     }
 
     public boolean isReadOnly() {

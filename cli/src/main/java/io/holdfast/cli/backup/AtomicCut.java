@@ -18,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Lets the cluster take the cut, and holds its records until this object is closed. See docs/design/backups.md. */
 final class AtomicCut implements CutSource {
-    static final int FEATURE_LEVEL = 3;
-
     private static final long RENEW_SECONDS = 5;
     private static final Duration COMMIT_WAIT = Duration.ofSeconds(5);
     private static final Duration COMMIT_WAIT_MAX = Duration.ofSeconds(30);

@@ -17,6 +17,7 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class BackupRun {
     /** A topic that keeps tombstones for less time could lose one between two passes, so it is copied only after the cut. */
     private static final Duration LASTING_TOMBSTONES = Duration.ofDays(1);
     /** Below this feature level there are no snapshots, sessions or retained messages, and a node may not know their calls. */
-    private static final int SESSIONS_LEVEL = 2;
+    private static final int SESSIONS_LEVEL = FeatureLevel.SECOND;
     /** Default of the nodes for topics that do not set it. */
     private static final Duration KEEP_TOMBSTONES = Duration.ofDays(7);
 
@@ -134,7 +135,7 @@ final class BackupRun {
     }
 
     private CutSource source(int level) {
-        if (level >= AtomicCut.FEATURE_LEVEL) {
+        if (level >= FeatureLevel.THIRD) {
             try {
                 return new AtomicCut(client, copier);
             } catch (HoldfastException e) {

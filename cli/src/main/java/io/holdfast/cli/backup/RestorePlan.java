@@ -6,7 +6,6 @@ import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.copy.Part;
-import io.holdfast.cli.copy.StateCopy;
 import io.holdfast.cli.declare.CreationSettings;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.ErrorReason;
@@ -16,6 +15,7 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
 import java.time.Duration;
@@ -92,11 +92,11 @@ final class RestorePlan {
 
     private static void checkFeatureLevel(HoldfastClient client) throws IOException {
         try {
-            for (int looks = 0; client.cluster().describe().featureLevel() < StateCopy.FEATURE_LEVEL; looks++) {
+            for (int looks = 0; client.cluster().describe().featureLevel() < FeatureLevel.FOURTH; looks++) {
                 if (looks == LEVEL_LOOKS) {
                     throw new IOException(
                             "install the new version on all nodes, then run holdfast cluster upgrade: a restore needs feature level "
-                                    + StateCopy.FEATURE_LEVEL
+                                    + FeatureLevel.FOURTH
                                     + ". Or restore with the holdfast command of the cluster's version");
                 }
                 LockSupport.parkNanos(LOOK_AGAIN.toNanos());

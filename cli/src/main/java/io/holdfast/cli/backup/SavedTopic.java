@@ -11,6 +11,7 @@ import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.PartitionKeys;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.record.BackupSources;
 import io.holdfast.record.DeadLetterTopics;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ record SavedTopic(TopicPart part, RestoreChoice choice, TopicConfig config) {
         Topic topic = new Topic(name(), part.topicId(), config, holdsDeadLetters(), 0);
         return new MirroredTopic(
                 new MirrorStatus(topic, MirrorStatus.Role.NONE, 0, "", 0, List.of(), null),
-                MirrorStatus.BACKUP + cluster + "/" + part.topicId(),
+                BackupSources.of(cluster, part.topicId()),
                 MirrorAdmin.definition(
                         config,
                         keys(),

@@ -3,6 +3,7 @@ package io.holdfast.cli.copy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.StreamBackups;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -15,9 +16,6 @@ import java.util.stream.Stream;
 
 /** Gives read-only topics the {@link Part}s of their originals. It can be repeated. For one pass, and one thread. */
 public final class StateCopy {
-    /** From this level on, a cluster takes scheduled records with their ids, and lets a mirror replace sessions and retained messages. */
-    public static final int FEATURE_LEVEL = 4;
-
     private final HoldfastClient client;
     private final Original original;
     private final List<CopiedTopic> topics;
@@ -146,11 +144,11 @@ public final class StateCopy {
             }
             byte[] state = partitions.get(p).relayState();
             if (state.length > 0
-                    && client.cluster().describe().featureLevel() < FEATURE_LEVEL) { // older nodes would ignore it
+                    && client.cluster().describe().featureLevel() < FeatureLevel.FOURTH) { // older nodes would ignore it
                 failures.add(
                         topic.name(),
                         "the " + Part.UNRELAYED + " in topic " + topic.name(),
-                        "they need feature level " + FEATURE_LEVEL + ": run holdfast cluster upgrade");
+                        "they need feature level " + FeatureLevel.FOURTH + ": run holdfast cluster upgrade");
                 return;
             }
             client.backups().cuts().restoreUnrelayed(topic.to().status().partition(p), ranges, state);

@@ -3,10 +3,10 @@ package io.holdfast.cli.mirror;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.ExceededLimits;
 import io.holdfast.cli.copy.Part;
-import io.holdfast.cli.copy.StateCopy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /** Promotes read-only topics without their source. Each partition skips the offsets that the source may have used. */
@@ -29,8 +29,8 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
         }
         Output.error("left out: " + Part.NEVER_COPIED + ", and " + Part.UNRELAYED);
         Output.error(
-                client.cluster().describe().featureLevel() < StateCopy.FEATURE_LEVEL
-                        ? "left out below feature level " + StateCopy.FEATURE_LEVEL
+                client.cluster().describe().featureLevel() < FeatureLevel.FOURTH
+                        ? "left out below feature level " + FeatureLevel.FOURTH
                                 + ": scheduled records, retained messages and sessions"
                         : Part.text(SlowCopy.PARTS)
                                 + " are those of the mirror's last pass over them, about 30 s before its end."

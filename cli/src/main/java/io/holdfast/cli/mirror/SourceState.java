@@ -16,6 +16,7 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
     }
 
     boolean hasLevelFour() {
-        return target.cluster().describe().featureLevel() >= StateCopy.FEATURE_LEVEL;
+        return target.cluster().describe().featureLevel() >= FeatureLevel.FOURTH;
     }
 
     private StateCopy.Scope scope(Set<Part> parts) throws IOException {

@@ -3,24 +3,18 @@ package io.holdfast.consensus.metadata;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.BackupSources;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.MirrorRole;
 import org.jspecify.annotations.Nullable;
 
 /** What the role of a topic in a mirror permits. See docs/design/backups.md. */
 public final class Mirrors {
-    /** How the source of a topic begins that a restore has created. */
-    private static final String BACKUP = "backup:";
-
     private Mirrors() {}
-
-    public static boolean isBackup(String source) {
-        return source.startsWith(BACKUP);
-    }
 
     /** Whether the topic is read-only until its restore ends. */
     public static boolean isRestoring(@Nullable TopicRow topic) {
-        return topic != null && isReadOnly(topic) && isBackup(topic.getMirror().getSource());
+        return topic != null && isReadOnly(topic) && BackupSources.isBackup(topic.getMirror().getSource());
     }
 
     /** Whether the topic is a copy that is yet to learn which of its records wait for bound queues. That part is copied last. */

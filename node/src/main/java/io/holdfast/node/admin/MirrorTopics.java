@@ -20,6 +20,7 @@ import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.BackupSources;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.FollowSourceRequest;
 import io.holdfast.v1.MirrorRole;
@@ -57,7 +58,7 @@ public final class MirrorTopics {
                     "delete queue groups of the source: their names exceed " + QUEUE_GROUP_BYTES_MAX + " bytes");
         }
         MetadataImage image = node.state().image();
-        if (Mirrors.isBackup(request.getSource())) {
+        if (BackupSources.isBackup(request.getSource())) {
             FeatureLevel.require(image, FeatureLevel.FOURTH, "a restore");
         }
         TopicRow present = request.getEpoch() == 0 ? null : image.topic(request.getTopic());

@@ -9,9 +9,9 @@ import static io.holdfast.v1.Action.ACTION_OPERATE;
 import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
 import io.grpc.MethodDescriptor;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.SubjectNames;
+import io.holdfast.record.BackupSources;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.ProjectNames;
 import io.holdfast.record.SnapshotName;
@@ -412,7 +412,7 @@ final class AccessTable {
 
     private List<Need> following(FollowSourceRequest request) {
         String topic = request.getTopic();
-        if (!Mirrors.isBackup(request.getSource()) || (request.getEpoch() != 0 && !isRestoring.test(topic))) {
+        if (!BackupSources.isBackup(request.getSource()) || (request.getEpoch() != 0 && !isRestoring.test(topic))) {
             return List.of(Need.cluster(ACTION_ALTER));
         }
         TopicDefinition definition = request.getDefinition();
