@@ -4,8 +4,10 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.task.PendingWork;
 import io.holdfast.node.transaction.TransactionGate;
 import java.util.stream.Stream;
 
@@ -16,7 +18,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
     private final GroupOffsets offsets;
     private final MirroredOffsets mirrored;
     private final ConsumerGroupProgress progress;
-    private final PendingTrims trims;
+    private final PendingWork<GroupId> trims;
     private final CoordinatedGroups coordinated;
 
     public ConsumerGroupServices(NodeContext node, TransactionGate transactions) {
@@ -55,7 +57,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
         return progress;
     }
 
-    public PendingTrims trims() {
+    public PendingWork<GroupId> trims() {
         return trims;
     }
 

@@ -43,7 +43,7 @@ public final class GroupLag {
                 MeasureLagRequest.newBuilder().setPosition(position).setFresh(fresh && !context.acceptsAnyReplica()));
     }
 
-    /** The start of the log after its {@link PendingTrims}. */
+    /** The start of the log after the trims that have read the positions of the groups before. */
     CompletableFuture<Long> startAfterTrims(RequestContext context, TopicPartition partition) {
         return ask(
                         context,

@@ -19,6 +19,7 @@ import io.holdfast.internal.v1.SeekInShardResponse;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.task.PendingWork;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.log.LogSlice;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,8 @@ final class LocalShards {
 
     private final ClusterState state;
     private final OutsideMembers outside;
-    private final PendingTrims trims = new PendingTrims();
+    /** Those that rely on positions of groups, for which a seek waits. In memory only, because a former leader cannot trim. */
+    private final PendingWork<GroupId> trims = new PendingWork<>();
 
     /** For questions that do not depend on members. */
     LocalShards(ClusterState state) {
@@ -43,7 +45,7 @@ final class LocalShards {
         this.outside = outside;
     }
 
-    PendingTrims trims() {
+    PendingWork<GroupId> trims() {
         return trims;
     }
 

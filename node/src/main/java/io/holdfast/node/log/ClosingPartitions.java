@@ -7,12 +7,11 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.task.PendingWork;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +23,7 @@ public final class ClosingPartitions {
     private static final Duration HOLD_MAX = Duration.ofSeconds(15);
 
     private final ClusterState state;
-    private final Map<GroupId, CompletableFuture<Void>> holds = new ConcurrentHashMap<>();
+    private final PendingWork<GroupId> holds = new PendingWork<>();
 
     ClosingPartitions(ClusterState state) {
         this.state = state;
@@ -38,8 +37,7 @@ public final class ClosingPartitions {
                 own.complete(null);
             }
         };
-        CompletableFuture<Void> all = holds.merge(partition, own, CompletableFuture::allOf);
-        all.thenRun(() -> holds.remove(partition, all));
+        holds.add(partition, own);
         state.watch(watcher);
         own.completeOnTimeout(null, HOLD_MAX.toSeconds(), TimeUnit.SECONDS).thenRun(() -> state.unwatch(watcher));
         watcher.run();
@@ -48,8 +46,8 @@ public final class ClosingPartitions {
 
     /** Answers an append that is stored, when no hold is left. The answer is TOPIC_DELETED if the topic has gone. */
     <T> void confirm(GroupId partition, T result, CompletableFuture<T> answer) {
-        CompletableFuture<Void> hold = holds.get(partition);
-        if (hold != null && !hold.isDone()) {
+        CompletableFuture<Void> hold = holds.whenDone(partition);
+        if (!hold.isDone()) {
             // Not on the thread that announces the metadata.
             hold.thenRunAsync(() -> confirm(partition, result, answer));
             return;

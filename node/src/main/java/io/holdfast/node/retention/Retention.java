@@ -8,16 +8,17 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.Projects;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
-import io.holdfast.node.consumer.PendingTrims;
 import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.task.PendingWork;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
@@ -49,14 +50,14 @@ public final class Retention implements AutoCloseable {
 
     private final ClusterState state;
     private final ConsumerGroupProgress streams;
-    private final PendingTrims trims;
+    private final PendingWork<GroupId> trims;
     private final RecordHolders holders;
     private final Executor executor;
     private final RepeatedTask rounds;
     private final AtomicBoolean asking = new AtomicBoolean();
     private int round;
 
-    public Retention(NodeContext node, ConsumerGroupProgress streams, PendingTrims trims, RecordHolders holders) {
+    public Retention(NodeContext node, ConsumerGroupProgress streams, PendingWork<GroupId> trims, RecordHolders holders) {
         this.state = node.state();
         this.streams = streams;
         this.trims = trims;
@@ -156,7 +157,7 @@ public final class Retention implements AutoCloseable {
                     candidate.replica.group().group(),
                     positions.thenComposeAsync(groups -> trim(candidate, unread(candidate.replica, groups)), executor));
         }
-        registered.complete(null);
+        registered.complete(null); // a seek must find each trim that has read the old position
         positions.whenComplete((ok, failure) -> {
             asking.set(false);
             if (failure != null) {
