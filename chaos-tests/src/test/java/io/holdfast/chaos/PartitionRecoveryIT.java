@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.chaos.copies.LostMajority;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
@@ -22,7 +22,6 @@ import io.holdfast.client.QueueLeases;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
-import io.holdfast.client.ReplicaRole;
 import io.holdfast.client.Settlement;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
@@ -253,25 +252,11 @@ class PartitionRecoveryIT {
 
     private static void replaceDisks(Integer... nodes) {
         List.of(nodes).forEach(cluster::stop);
-        for (int node : nodes) {
-            LocalCluster.deleteTree(cluster.dataDirectory(node));
-            cluster.start(node);
-        }
+        LostMajority.startEmpty(cluster, List.of(nodes));
     }
 
-    /** Waits until nodes 3 to 5 vote in all partitions, and have applied the same entries. */
     private static void awaitEqualReplicas() {
-        await(
-                "equal replicas",
-                PATIENCE,
-                () -> Stream.of(3, 4, 5)
-                                .map(node -> client.cluster().describe(cluster.address(node)).replicas().stream()
-                                        .filter(replica -> replica.role() != ReplicaRole.JOINING)
-                                        .map(replica -> replica.partition() + " " + replica.appliedIndex())
-                                        .collect(Collectors.toSet()))
-                                .distinct()
-                                .count()
-                        == 1);
+        LostMajority.awaitEqualReplicas(cluster, client, List.of(3, 4, 5));
     }
 
     private static String recover(int exitCode, String... options) {

@@ -60,10 +60,7 @@ public final class LostMajority {
 
     /** Starts the lost nodes empty, and waits until they have all partitions. */
     public static void replaceDisks(EmbeddedCluster cluster, HoldfastClient client, int survivor) {
-        for (int node : others(survivor)) {
-            LocalCluster.deleteTree(cluster.dataDirectory(node));
-            cluster.start(node);
-        }
+        startEmpty(cluster, others(survivor));
         await(
                 "three voters",
                 PATIENCE,
@@ -74,16 +71,29 @@ public final class LostMajority {
         awaitEqualReplicas(cluster, client);
     }
 
+    /** The nodes must be stopped. */
+    public static void startEmpty(EmbeddedCluster cluster, List<Integer> nodes) {
+        for (int node : nodes) {
+            LocalCluster.deleteTree(cluster.dataDirectory(node));
+            cluster.start(node);
+        }
+    }
+
     private static List<Integer> others(int survivor) {
         return NODES.stream().filter(node -> node != survivor).toList();
     }
 
     /** Each partition must have three replicas. */
     public static void awaitEqualReplicas(EmbeddedCluster cluster, HoldfastClient client) {
+        awaitEqualReplicas(cluster, client, NODES);
+    }
+
+    /** Waits until these nodes vote in the same partitions, and have applied the same entries. */
+    public static void awaitEqualReplicas(EmbeddedCluster cluster, HoldfastClient client, List<Integer> nodes) {
         await(
                 "equal replicas",
                 PATIENCE,
-                () -> NODES.stream()
+                () -> nodes.stream()
                                 .map(node -> client.cluster().describe(cluster.address(node)).replicas().stream()
                                         .filter(replica -> replica.role() != ReplicaRole.JOINING)
                                         .map(replica -> replica.partition() + " " + replica.appliedIndex())
