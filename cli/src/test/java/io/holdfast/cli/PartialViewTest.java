@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;

@@ -261,7 +261,10 @@ class PromotedStateTest {
     void shouldNotCompactRecordsThatWaitForBoundQueuesAtTheSource() throws Exception {
         main.run(COMPACTED_PRICES);
         fillBoundQueue();
-        standby.mirror(main, "*", () -> standby.end("prices") == 3 && standby.end("audit") == 1 && standby.hasTriedToCompact());
+        standby.mirror(
+                main,
+                "*",
+                () -> standby.end("prices") == 3 && standby.end("audit") == 1 && standby.hasTriedToCompact());
         main.run("mirror demote *");
 
         standby.takeOver(main, "*");

@@ -216,7 +216,8 @@ public final class MirrorAdmin {
 
     /** @param relayed see {@link MirroredTopic.Partition}. The target keeps all records from this offset on, wherever it ends */
     public long copyBatches(MirroredTopic target, int partition, Part part, long relayed) {
-        return copyBatches(target, partition, part, CopyBatchesRequest.newBuilder().setRelayedOffset(relayed));
+        return copyBatches(
+                target, partition, part, CopyBatchesRequest.newBuilder().setRelayedOffset(relayed));
     }
 
     private long copyBatches(MirroredTopic target, int partition, Part part, CopyBatchesRequest.Builder builder) {

@@ -78,7 +78,7 @@ public record MirroredTopic(
                     leader,
                     0,
                     new byte[0],
- unrelayed.isEmpty() ? end : unrelayed.get(0));
+                    unrelayed.isEmpty() ? end : unrelayed.get(0));
         }
 
         /** How many offsets from this one on can have committed records. */

@@ -144,7 +144,8 @@ public final class StateCopy {
             }
             byte[] state = partitions.get(p).relayState();
             if (state.length > 0
-                    && client.cluster().describe().featureLevel() < FeatureLevel.FOURTH) { // older nodes would ignore it
+                    && client.cluster().describe().featureLevel()
+                            < FeatureLevel.FOURTH) { // older nodes would ignore it
                 failures.add(
                         topic.name(),
                         "the " + Part.UNRELAYED + " in topic " + topic.name(),

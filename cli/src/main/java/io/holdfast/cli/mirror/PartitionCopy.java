@@ -100,7 +100,11 @@ final class PartitionCopy {
         try {
             if (source.start() > end) {
                 end = client.mirrors()
-                        .copyBatches(to, number, new MirrorAdmin.Part(end, List.of(), end, source.start()), source.relayed());
+                        .copyBatches(
+                                to,
+                                number,
+                                new MirrorAdmin.Part(end, List.of(), end, source.start()),
+                                source.relayed());
             }
             long last = target.recordsEnd() - 1;
             SourceCheck check = new SourceCheck(

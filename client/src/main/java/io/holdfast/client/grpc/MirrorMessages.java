@@ -84,7 +84,9 @@ public final class MirrorMessages {
                 one.getLeaderAddress(),
                 one.getScheduled(),
                 one.getRelayState().toByteArray(),
-                one.hasRelayedOffset() ? one.getRelayedOffset() : one.getUnrelayedCount() > 0 ? one.getUnrelayed(0) : one.getStableOffset());
+                one.hasRelayedOffset()
+                        ? one.getRelayedOffset()
+                        : one.getUnrelayedCount() > 0 ? one.getUnrelayed(0) : one.getStableOffset());
     }
 
     public static QueuePositionCut toProto(BackupCut.QueuePosition position) {

@@ -14,7 +14,9 @@ public final class Mirrors {
 
     /** Whether the topic is read-only until its restore ends. */
     public static boolean isRestoring(@Nullable TopicRow topic) {
-        return topic != null && isReadOnly(topic) && BackupSources.isBackup(topic.getMirror().getSource());
+        return topic != null
+                && isReadOnly(topic)
+                && BackupSources.isBackup(topic.getMirror().getSource());
     }
 
     /** Whether the topic is a copy that is yet to learn which of its records wait for bound queues. That part is copied last. */

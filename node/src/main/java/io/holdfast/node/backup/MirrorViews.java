@@ -184,7 +184,8 @@ final class MirrorViews {
                 .addAllSkipped(log.skipped().bounds())
                 .addAllUnrelayed(PartitionCuts.unrelayed(replica, stable))
                 .setRelayState(replica.relay().cut(stable).toByteString())
-                .setRelayedOffset(topic == null ? 0 : Math.min(stable, replica.relay().keptFrom(topic)))
+                .setRelayedOffset(
+                        topic == null ? 0 : Math.min(stable, replica.relay().keptFrom(topic)))
                 .setPromotedAt(log.mirror().getPromotedAt())
                 .setMissed(log.mirror().getMissed())
                 .setScheduled(replica.schedule().records())

@@ -57,7 +57,8 @@ public final class Retention implements AutoCloseable {
     private final AtomicBoolean asking = new AtomicBoolean();
     private int round;
 
-    public Retention(NodeContext node, ConsumerGroupProgress streams, PendingWork<GroupId> trims, RecordHolders holders) {
+    public Retention(
+            NodeContext node, ConsumerGroupProgress streams, PendingWork<GroupId> trims, RecordHolders holders) {
         this.state = node.state();
         this.streams = streams;
         this.trims = trims;
