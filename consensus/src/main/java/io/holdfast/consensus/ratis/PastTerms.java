@@ -1,6 +1,5 @@
 package io.holdfast.consensus.ratis;
 
-import java.util.Map;
 import java.util.NavigableMap;
 import org.apache.ratis.server.RaftServer;
 
@@ -8,13 +7,6 @@ import org.apache.ratis.server.RaftServer;
 final class PastTerms {
     /** While Ratis installs a checkpoint, it goes back to an earlier configuration for a moment. */
     private static final int EARLIER_CONFIGURATIONS = 2;
-
-    /**
-     * All groups share this cache of entry ids, by term. It drops the unused ids of a term only while it gets new ones, or when all are
-     * unused, which one idle group prevents. Ratis compares ids by value, so it needs none of them.
-     */
-    private static final Map<?, ?> ENTRY_IDS =
-            (Map<?, ?>) RatisMember.CACHE_CONTENT.get(RatisMember.ENTRY_ID_CACHE.get(null));
 
     private final Object manager;
     private final NavigableMap<Long, ?> configurations;
@@ -33,6 +25,5 @@ final class PastTerms {
                 earlier.pollFirstEntry();
             }
         }
-        ENTRY_IDS.clear();
     }
 }

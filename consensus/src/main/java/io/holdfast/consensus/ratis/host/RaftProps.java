@@ -36,7 +36,7 @@ final class RaftProps {
         // Ratis' check is not sufficient; LeaderConfirmation replaces it.
         RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(p, false);
         // The state machine's producer table answers retries, so this cache would only use memory.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.valueOf(2, TimeUnit.SECONDS));
+        RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.ZERO);
         RaftServerConfigKeys.Read.ReadAfterWriteConsistent.setWriteIndexCacheExpiryTime(
                 p, TimeDuration.valueOf(2, TimeUnit.SECONDS));
 

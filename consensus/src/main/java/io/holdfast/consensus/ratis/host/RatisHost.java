@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.host;
 
+import io.holdfast.consensus.ratis.UncachedEntryIds;
 import com.google.common.base.Throwables;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.memory.MeasuredMemory;
@@ -142,6 +143,7 @@ public final class RatisHost implements GroupHost, Closeable {
         this.entryMemory = memory.share(MemoryUse.RAFT_CACHE);
         this.lengths = new LogLengths(
                 memory.share(MemoryUse.RAFT_INDEX), settings.logSegmentBytes(), settings.logEntriesKept());
+        UncachedEntryIds.install();
         DurableDirectory.create(storage);
         this.journal = new RatisJournal(storage, journal, memory.share(MemoryUse.RAFT_INDEX), this::runBlocking);
         Path nothing = storage.resolve("none");

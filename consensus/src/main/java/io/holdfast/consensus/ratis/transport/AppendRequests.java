@@ -42,6 +42,13 @@ final class AppendRequests {
      */
     @Nullable
     AppendEntriesRequestProto next(long call, boolean isHeartbeat, boolean isRetry) throws RaftLogIOException {
+        AppendEntriesRequestProto request = ofRatis(call, isHeartbeat, isRetry);
+        // Only a leader needs to know what each member has committed. That list is most of a small request.
+        return request == null ? null : request.toBuilder().clearCommitInfos().build();
+    }
+
+    private @Nullable AppendEntriesRequestProto ofRatis(long call, boolean isHeartbeat, boolean isRetry)
+            throws RaftLogIOException {
         long waitMs = appender.getHeartbeatWaitTimeMs();
         if (isHeartbeat || waitMs <= 0) {
             return appender.newAppendEntriesRequest(call, true);

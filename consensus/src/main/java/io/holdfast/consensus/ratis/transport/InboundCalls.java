@@ -1,7 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
 import io.holdfast.consensus.raft.ClusterIds;
-import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -115,12 +114,12 @@ final class InboundCalls extends FrameReader {
 
     private void append(long call, AppendEntriesRequestProto request) {
         try {
-            check(request.getServerRequest());
-            RaftGroupId group = groupOf(request.getServerRequest());
-            if (isFollowing(group, request) && !lanes.isBusy(group)) {
-                appendNow(call, request);
+            RaftGroupId group = check(request.getServerRequest());
+            RaftServer.Division division = servers.division(group);
+            if (isFollowing(division.getInfo(), request) && !lanes.isBusy(group)) {
+                appendNow(call, division, request);
             } else {
-                lanes.run(group, () -> appendNow(call, request));
+                lanes.run(group, () -> appendNow(call, division, request));
             }
         } catch (IOException | RuntimeException e) {
             fail(call, e);
@@ -128,8 +127,7 @@ final class InboundCalls extends FrameReader {
     }
 
     /** Whether the append changes no role. Otherwise Ratis waits for the end of an election, which can take a second. */
-    private boolean isFollowing(RaftGroupId group, AppendEntriesRequestProto request) throws IOException {
-        DivisionInfo info = servers.division(group).getInfo();
+    private static boolean isFollowing(DivisionInfo info, AppendEntriesRequestProto request) {
         RaftPeerId leader = info.getLeaderId();
         return info.isFollower()
                 && info.getCurrentTerm() == request.getLeaderTerm()
@@ -137,17 +135,16 @@ final class InboundCalls extends FrameReader {
                 && leader.toByteString().equals(request.getServerRequest().getRequestorId());
     }
 
-    private void appendNow(long call, AppendEntriesRequestProto request) {
+    private void appendNow(long call, RaftServer.Division division, AppendEntriesRequestProto request) {
         try {
-            RaftGroupId group = groupOf(request.getServerRequest());
-            RatisMachine running = RatisMachine.of(servers.division(group));
-            if (RatisIds.group(group).isPartition() && !running.unapplied().admits(request)) {
+            RatisMachine running = RatisMachine.of(division);
+            if (running.machine().groupId().isPartition() && !running.unapplied().admits(request)) {
                 throw new IOException(self + " must first apply the entries that it has");
             }
             whenDone(
                     call,
                     unflushed
-                            .run(servers.of(group), request)
+                            .run(servers.of(division.getMemberId().getGroupId()), request)
                             .thenApply(answer ->
                                     running.machine().awaitsCommits() ? answer : CommitNotices.canWait(answer)));
         } catch (IOException | RuntimeException e) {
@@ -157,8 +154,7 @@ final class InboundCalls extends FrameReader {
 
     private void readIndex(long call, ReadIndexRequestProto request) {
         try {
-            check(request.getServerRequest());
-            RaftServer.Division division = servers.division(groupOf(request.getServerRequest()));
+            RaftServer.Division division = servers.division(check(request.getServerRequest()));
             // The server would pass the call to another thread, and let this one wait.
             RaftServerAsynchronousProtocol direct = (RaftServerAsynchronousProtocol) division;
             whenDone(
@@ -246,7 +242,8 @@ final class InboundCalls extends FrameReader {
         }
     }
 
-    private void check(RaftRpcRequestProto request) throws IOException {
+    /** Returns the group of a request that may pass. */
+    private RaftGroupId check(RaftRpcRequestProto request) throws IOException {
         if (ClusterIds.differ(clusterId, callersCluster)) { // after a close, the caller would connect again at once
             throw new IOException(ClusterIds.refusal(clusterId, callersCluster));
         }
@@ -262,6 +259,7 @@ final class InboundCalls extends FrameReader {
         if (!openGroups.test(group)) {
             throw new IOException(group + " is not open here");
         }
+        return group;
     }
 
     static RaftGroupId groupOf(RaftRpcRequestProto request) {
