@@ -26,6 +26,9 @@ public final class GroupLog {
     private long start = UNKNOWN;
 
     private long startTerm = UNKNOWN;
+    /** While the start is unknown: the entries up to here were in files that are gone. */
+    private long droppedTo = UNKNOWN;
+
     private boolean isOpen;
     /** A checkpoint on disk has the entries up to here. */
     private long checkpointed;
@@ -57,12 +60,14 @@ public final class GroupLog {
      * @throws DamagedLogException if the entry after the checkpoint is missing although later ones are here
      */
     public void open(long checkpointIndex, long checkpointTerm) throws DamagedLogException {
+        long needs = start == UNKNOWN ? droppedTo : start;
+        if (needs > checkpointIndex) {
+            throw new DamagedLogException("the log of group " + group + " begins after " + needs
+                    + ", but the last checkpoint has only the entries up to " + checkpointIndex);
+        }
         if (start == UNKNOWN) {
             start = checkpointIndex;
             startTerm = checkpointTerm;
-        } else if (start > checkpointIndex) {
-            throw new DamagedLogException("the log of group " + group + " begins after " + start
-                    + ", but the last checkpoint has only the entries up to " + checkpointIndex);
         }
         checkpointed(checkpointIndex);
         isOpen = true;
@@ -379,6 +384,7 @@ public final class GroupLog {
         if (from <= start) { // in recovery, if the entries before are in files that were dropped
             start = UNKNOWN;
             startTerm = UNKNOWN;
+            droppedTo = from - 1;
         }
     }
 

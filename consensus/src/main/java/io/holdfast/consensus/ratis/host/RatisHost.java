@@ -1,6 +1,5 @@
 package io.holdfast.consensus.ratis.host;
 
-import io.holdfast.consensus.ratis.UncachedEntryIds;
 import com.google.common.base.Throwables;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.memory.MeasuredMemory;
@@ -22,6 +21,7 @@ import io.holdfast.consensus.ratis.LogLengths;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.holdfast.consensus.ratis.UnappliedEntries;
+import io.holdfast.consensus.ratis.UncachedEntryIds;
 import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.consensus.ratis.journal.GroupLogStore;
@@ -293,6 +293,7 @@ public final class RatisHost implements GroupHost, Closeable {
         } catch (IOException e) {
             machines.remove(group);
             running.closeAfter(e);
+            store(group).closed();
             throw running.getLifeCycleState() == LifeCycle.State.RUNNING // Ratis opens the log after the machine
                     ? new IOException(
                             "cannot read the Raft log in " + folder(group) + ": "

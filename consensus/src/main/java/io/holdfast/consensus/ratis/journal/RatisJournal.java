@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,22 +115,43 @@ public final class RatisJournal implements Closeable {
         return running;
     }
 
-    /** The journal has no votes, so its loss costs only the replicas that {@linkplain GroupLogStore#needsJournal need it}. */
+    /**
+     * Sets aside the oldest files until the rest is intact. That costs only the replicas that {@linkplain GroupLogStore#needsJournal need} one
+     * of them: the journal has no votes, and each file says where the logs ended before it.
+     */
     private Journal recover() throws IOException {
-        try {
-            return Journal.open(folder, setup.settings);
-        } catch (DamagedLogException e) {
-            Path aside = storage.resolve("journal-damaged");
-            LOG.error(
-                    "check the disk: {} is damaged, and moves to {}. Replicas that need it are copied from other nodes",
-                    folder,
-                    aside);
-            LOG.debug("the damage", e);
-            DurableDirectory.deleteTree(aside);
-            Files.move(folder, aside, StandardCopyOption.ATOMIC_MOVE);
-            DurableDirectory.force(storage);
-            return Journal.open(folder, setup.settings);
+        Path aside = storage.resolve("journal-damaged");
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                return Journal.open(folder, setup.settings);
+            } catch (DamagedLogException e) {
+                LOG.debug("the damage", e);
+                if (isFirst) {
+                    LOG.error(
+                            "check the disk: {} is damaged, and files of it move to {}. Replicas that need them are copied from other nodes",
+                            folder,
+                            aside);
+                    DurableDirectory.deleteTree(aside);
+                    DurableDirectory.create(aside);
+                }
+                if (!moveOldestFile(aside)) {
+                    throw e;
+                }
+            }
         }
+    }
+
+    /** The names of the numbered files come first. Returns false if there is no file. */
+    private boolean moveOldestFile(Path to) throws IOException {
+        Optional<Path> oldest;
+        try (Stream<Path> files = Files.list(folder)) {
+            oldest = files.min(Comparator.naturalOrder());
+        }
+        if (oldest.isPresent()) {
+            Files.move(oldest.get(), to.resolve(oldest.get().getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            DurableDirectory.force(folder);
+        }
+        return oldest.isPresent();
     }
 
     /** Makes Ratis use these entries as the log of a group. */

@@ -138,7 +138,8 @@ final class InboundCalls extends FrameReader {
     private void appendNow(long call, RaftServer.Division division, AppendEntriesRequestProto request) {
         try {
             RatisMachine running = RatisMachine.of(division);
-            if (running.machine().groupId().isPartition() && !running.unapplied().admits(request)) {
+            if (running.machine().groupId().isPartition()
+                    && !running.unapplied().admits(request)) {
                 throw new IOException(self + " must first apply the entries that it has");
             }
             whenDone(
