@@ -222,11 +222,21 @@ class MirrorVerifyIT {
         EmbeddedCluster cluster = EmbeddedCluster.start(3, List.of());
         try (MirrorSite site = new MirrorSite(cluster)) {
             site.client().topics().create("wide", 200, 1);
+            long lost = site.client().topics().partitions("wide").stream()
+                    .filter(partition -> partition.replicaNodes().contains(3))
+                    .count();
             cluster.stop(3);
 
             assertThat(site.client().mirrors().describe("wide").partitions())
                     .hasSize(200)
                     .anyMatch(one -> !one.problem().isEmpty());
+            await(
+                    "the description of all partitions that have a majority",
+                    PATIENCE,
+                    () -> site.client().mirrors().describe("wide").partitions().stream()
+                                    .filter(one -> !one.problem().isEmpty())
+                                    .count()
+                            == lost);
         }
     }
 

@@ -21,6 +21,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.admin.FormerSubjects;
 import io.holdfast.node.admin.TopicOperations;
 import io.holdfast.node.compaction.CompactionDue;
+import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.queue.QueueGroupOperations;
 import io.holdfast.node.request.EachPartition;
 import io.holdfast.node.request.Errors;
@@ -48,6 +49,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells a mirror what a topic and its groups have. Unlike a cut, it pauses nothing, and a partition can be missing. Any thread. */
@@ -71,7 +73,7 @@ final class MirrorViews {
         RequestContext own = node.ownRequest().withDeadline(PATIENCE);
         Map<Integer, InspectPartitionResponse> answers = new ConcurrentSkipListMap<>();
         return EachPartition.run(
-                        Stream.of(topic),
+                        inOrderOfHealth(topic),
                         node.executor(),
                         partition -> inspectInTime(
                                         own,
@@ -90,6 +92,14 @@ final class MirrorViews {
                                         .build())
                                 .thenAccept(answer -> answers.put(partition.partition(), answer)))
                 .thenApplyAsync(ok -> response(image, topic, groups, answers.values()), node.executor());
+    }
+
+    /** A partition without a majority takes most of the time that is left, so these come last. */
+    private List<GroupId> inOrderOfHealth(TopicRow topic) {
+        Map<Boolean, List<GroupId>> byLack = EachPartition.of(topic)
+                .collect(Collectors.partitioningBy(
+                        partition -> MissingMajority.isMissing(node.state().health().of(partition))));
+        return Stream.of(false, true).map(byLack::get).flatMap(List::stream).toList();
     }
 
     /** A replica that waits for its activation does not look at the deadline. After the deadline, no further partition is asked. */

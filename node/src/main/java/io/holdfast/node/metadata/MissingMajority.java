@@ -86,7 +86,8 @@ public final class MissingMajority {
                 : deadlineNanos;
     }
 
-    private static boolean isMissing(GroupHealth health) {
+    /** Whether a group has no majority, and gets none by itself. */
+    public static boolean isMissing(GroupHealth health) {
         return health.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_LOST
                 || health.condition() == GroupCondition.GROUP_CONDITION_MAJORITY_DOWN;
     }

@@ -20,10 +20,16 @@ public final class EachPartition {
 
     public static CompletableFuture<Void> run(
             Stream<TopicRow> topics, Executor executor, Function<GroupId, CompletableFuture<Void>> call) {
+        return run(topics.flatMap(EachPartition::of).toList(), executor, call);
+    }
+
+    /** A call never waits for that of a later partition. */
+    public static CompletableFuture<Void> run(
+            List<GroupId> partitions, Executor executor, Function<GroupId, CompletableFuture<Void>> call) {
         List<CompletableFuture<Void>> lanes =
                 new ArrayList<>(Collections.nCopies(CALLS_AT_ONCE, CompletableFuture.completedFuture(null)));
         int count = 0;
-        for (GroupId partition : topics.flatMap(EachPartition::of).toList()) {
+        for (GroupId partition : partitions) {
             int lane = count++ % CALLS_AT_ONCE;
             lanes.set(lane, lanes.get(lane).thenComposeAsync(ok -> call.apply(partition), executor));
         }
