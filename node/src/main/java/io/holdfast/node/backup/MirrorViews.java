@@ -97,8 +97,8 @@ final class MirrorViews {
     /** A partition without a majority takes most of the time that is left, so these come last. */
     private List<GroupId> inOrderOfHealth(TopicRow topic) {
         Map<Boolean, List<GroupId>> byLack = EachPartition.of(topic)
-                .collect(Collectors.partitioningBy(
-                        partition -> MissingMajority.isMissing(node.state().health().of(partition))));
+                .collect(Collectors.partitioningBy(partition ->
+                        MissingMajority.isMissing(node.state().health().of(partition))));
         return Stream.of(false, true).map(byLack::get).flatMap(List::stream).toList();
     }
 

@@ -6,6 +6,7 @@ import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.MeasureLagResponse;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.deletion.Holder;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
@@ -52,16 +53,22 @@ final class GroupSeek {
     /** A trim that began earlier does not know the new offsets. If it passes one, the group moves on to the first record. */
     private CompletableFuture<List<Step>> seek(RequestContext context, String group, List<Step> plan) {
         return leaders.seek(context, group, command(plan))
-                .thenCompose(ok -> GrpcFutures.all(plan.stream()
-                        .map(step -> lag.startAfterTrims(context, step.sought.getPartition())
-                                .thenApply(step::notBefore))
-                        .toList()))
+                .thenCompose(ok -> GrpcFutures.all(
+                        plan.stream().map(step -> afterTrims(context, step)).toList()))
                 .thenCompose(possible -> possible.equals(plan)
                         ? CompletableFuture.completedFuture(plan)
                         : leaders.seek(context, group, command(possible)).thenApply(ok -> {
                             possible.forEach(GroupSeek::checkReached);
                             return possible;
                         }));
+    }
+
+    private CompletableFuture<Step> afterTrims(RequestContext context, Step step) {
+        TopicPartition partition = step.sought.getPartition();
+        return Holder.heedsConsumerGroups(state.topic(partition.getTopic(), partition.getTopicId())
+                        .getConfig())
+                ? lag.startAfterTrims(context, partition).thenApply(step::notBefore)
+                : CompletableFuture.completedFuture(step);
     }
 
     private static void checkReached(Step step) {

@@ -3,6 +3,8 @@ package io.holdfast.node.deletion;
 import io.holdfast.consensus.metadata.StreamGroups;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.v1.SettledRetention;
+import io.holdfast.v1.TopicConfig;
 
 /** Who can still need records, and against which causes. No switch has a default, so each new pair must be decided. */
 public enum Holder {
@@ -23,6 +25,13 @@ public enum Holder {
     /** For messages to users. */
     public String text() {
         return text;
+    }
+
+    /** Whether the positions of consumer groups can keep any record of such a topic. */
+    public static boolean heedsConsumerGroups(TopicConfig config) {
+        return config.getProtectUnsettled()
+                || config.getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST
+                || config.getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE;
     }
 
     boolean keepsAgainst(Cause cause, TopicRow topic, boolean isDiskFull) {
