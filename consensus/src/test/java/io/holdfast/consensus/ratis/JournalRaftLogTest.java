@@ -3,6 +3,7 @@ package io.holdfast.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.ratis.server.protocol.TermIndex;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
@@ -40,7 +41,7 @@ class JournalRaftLogTest {
     private final JournalFollower one = new JournalFollower(GroupId.ofPartition(1, 0), peers);
     private final JournalFollower other = new JournalFollower(GroupId.ofPartition(1, 1), peers);
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final JournalSettings settings = JournalSettings.ofSize(64 << 10, Duration.ofDays(1));
+    private JournalSettings settings = JournalSettings.ofSize(64 << 10, Duration.ofDays(1));
     private volatile boolean takesLogs = true;
     private RatisHost host;
 
@@ -103,6 +104,20 @@ class JournalRaftLogTest {
                 follower.assertWhole();
             }
         }
+    }
+
+    @Test
+    void shouldKeepCheckpointedEntriesWhileTheJournalHasThem() throws Exception {
+        settings = JournalSettings.ofSize(16 << 20, Duration.ofDays(1));
+        stop();
+        start();
+        one.open(host);
+        one.append(1, 0, 1100, 1099);
+        one.checkpointAt(1099);
+
+        RaftTrio.get(one.log().purge(1099));
+
+        assertThat(one.log().get(0)).isNotNull();
     }
 
     @Test
@@ -191,8 +206,12 @@ class JournalRaftLogTest {
         one.open(host);
 
         assertThat(one.log().get(2)).isNull();
-        one.append(1, 3, 1, 2);
+        one.append(1, 3, 1, 3);
         one.assertWhole();
+        one.checkpointAt(3);
+        assertThat(one.log().getTermIndex(2))
+                .as("the entry that a leader names to a follower which lacks only the next one")
+                .isEqualTo(TermIndex.valueOf(1, 2));
     }
 
     @ParameterizedTest
@@ -213,6 +232,49 @@ class JournalRaftLogTest {
         assertThatThrownBy(() -> other.open(host)).hasMessageContaining("the journal has lost the Raft log");
         one.open(host);
         one.assertWhole();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStopOnlyAReplicaThatNeedsALostOldestFile(boolean isDeleted) throws Exception {
+        hibernate(one);
+        other.open(host);
+        other.append(1, 0, 3, -1);
+        stop();
+        start();
+        one.open(host);
+        one.append(1, 3, 1, -1);
+        stop();
+        if (isDeleted) {
+            Files.delete(files(".journal").get(0));
+        } else {
+            damageFirstFile();
+        }
+
+        start();
+
+        assertThatThrownBy(() -> other.open(host)).hasMessageContaining("but the last checkpoint has only");
+        one.open(host);
+        one.assertWhole();
+    }
+
+    /** The operator of a partition without another replica gives up the entries after the checkpoint. */
+    @Test
+    void shouldContinueAtTheCheckpointIfTheMarkerIsDeletedAfterDamage() throws Exception {
+        hibernate(one);
+        one.open(host);
+        one.append(1, 3, 2, -1);
+        stop();
+        damageFirstFile();
+        start();
+        stop();
+
+        DurableDirectory.deleteTree(folder.resolve("journal"));
+        Files.delete(files("needs-journal").get(0));
+        start();
+        one.open(host);
+
+        assertThat(one.log().getNextIndex()).isEqualTo(3);
     }
 
     @Test

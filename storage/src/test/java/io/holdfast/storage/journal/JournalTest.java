@@ -347,4 +347,49 @@ class JournalTest {
             assertThatThrownBy(() -> journal.group(A).open(9, 2)).isInstanceOf(DamagedLogException.class);
         }
     }
+
+    /** Group A has no entry in the files that remain. */
+    @Test
+    void shouldNoticeALostOldestFileUnlessACheckpointHasItsEntries() throws IOException {
+        writeThreeBatches();
+        Path oldest = lastFile();
+        try (Journal journal = open()) {
+            journal.recordEnds();
+            journal.group(B).append(3, false, data("b4"));
+            journal.flush();
+        }
+        try (Journal journal = open()) {
+            assertThat(entries(journal, A)).hasSize(3);
+        }
+
+        Files.delete(oldest);
+
+        try (Journal journal = Journal.open(folder, SETTINGS, Runnable::run)) {
+            assertThatThrownBy(() -> journal.group(A).open(2, 2)).isInstanceOf(DamagedLogException.class);
+            journal.group(A).open(3, 3);
+            assertThat(journal.group(A).termAt(journal.group(A).last())).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void shouldReplaceEntriesBeforeARecordedEndWhoseFileWasDropped() throws IOException {
+        writeThreeBatches();
+        Path oldest = lastFile();
+        try (Journal journal = open()) {
+            journal.recordEnds();
+            journal.group(A).truncate(2);
+            journal.group(A).append(4, false, data("other"));
+            journal.group(B).truncate(3);
+            journal.flush();
+        }
+
+        Files.delete(oldest);
+
+        try (Journal journal = Journal.open(folder, SETTINGS, Runnable::run)) {
+            journal.group(A).open(1, 1);
+            assertThat(entries(journal, A)).containsExactly("other");
+            assertThatThrownBy(() -> journal.group(B).open(1, 1)).isInstanceOf(DamagedLogException.class);
+            journal.group(B).open(2, 2);
+        }
+    }
 }

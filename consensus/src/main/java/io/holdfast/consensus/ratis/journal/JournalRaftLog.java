@@ -112,7 +112,7 @@ final class JournalRaftLog extends RaftLogBase implements JournalLog {
     @Override
     public @Nullable TermIndex getTermIndex(long index) {
         checkLogState();
-        return view.id(index);
+        return view.knownId(index);
     }
 
     @Override
@@ -232,7 +232,7 @@ final class JournalRaftLog extends RaftLogBase implements JournalLog {
             if (contains(TermIndex.valueOf(checkpoint.term(), checkpoint.index()))) {
                 return purgeImpl(index);
             }
-            view.reset(checkpoint.index());
+            view.reset(checkpoint);
             stateMachine.unapplied().removeFrom(checkpoint.index() + 1);
             return confirm(writes.reset(checkpoint), () -> index);
         }
@@ -277,10 +277,10 @@ final class JournalRaftLog extends RaftLogBase implements JournalLog {
         writes.stopStoring();
     }
 
+    /** The entries stay for followers that lag, until the journal drops them. */
     @Override
     protected CompletableFuture<Long> purgeImpl(long index) {
         updateSnapshotIndexFromStateMachine();
-        view.dropTo(index);
         return CompletableFuture.completedFuture(index);
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.journal;
 
+import io.holdfast.consensus.raft.EntryId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
@@ -30,7 +31,7 @@ final class LogView {
     private volatile long flushed;
 
     LogView(JournalEntries stored) {
-        reset(stored.start());
+        reset(new EntryId(stored.termAt(stored.start()), stored.start()));
         while (last < stored.last()) {
             add(stored.termAt(last + 1), stored.changesMembers(last + 1));
         }
@@ -55,7 +56,12 @@ final class LogView {
     }
 
     synchronized @Nullable TermIndex id(long index) {
-        return index <= start || index > last
+        return index == start ? null : knownId(index);
+    }
+
+    /** Also of the entry before the first one, which an append of the first one must name. */
+    synchronized @Nullable TermIndex knownId(long index) {
+        return index < Math.max(0, start) || index > last
                 ? null
                 : TermIndex.valueOf(terms.floorEntry(index).getValue(), index);
     }
@@ -88,7 +94,7 @@ final class LogView {
 
     private void add(long term, boolean changesMembers) {
         long index = last + 1;
-        if (terms.isEmpty() || terms.lastEntry().getValue() != term) {
+        if (terms.lastEntry().getValue() != term) {
             terms.put(index, term);
         }
         if (changesMembers) {
@@ -129,8 +135,10 @@ final class LogView {
     }
 
     /** Removes all entries. The next one follows this one, which a checkpoint on disk has. */
-    synchronized void reset(long index) {
+    synchronized void reset(EntryId checkpoint) {
+        long index = checkpoint.index();
         terms.clear();
+        terms.put(index, checkpoint.term());
         changesOfMembers.clear();
         unapplied.clear();
         start = index;
