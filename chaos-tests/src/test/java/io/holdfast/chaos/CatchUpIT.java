@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,6 +78,7 @@ class CatchUpIT extends FreshTopic {
         cluster.node(2).kill();
         Path raft = cluster.node(2).dataDirectory().resolve("raft");
         Map<Path, byte[]> before = logFiles(raft);
+        assertThat(before).isNotEmpty();
         cluster.restart(2);
         produce(300, 600);
         cluster.awaitCaughtUp(client, 2, TOPIC, ends(), PATIENCE);
@@ -96,20 +98,41 @@ class CatchUpIT extends FreshTopic {
         assertSameEverywhere(ends);
     }
 
+    /** The journal, or Ratis' own files of the topic. */
     private static Map<Path, byte[]> logFiles(Path raft) throws IOException {
         Map<Path, byte[]> files = new HashMap<>();
-        try (var groups = Files.list(raft)) {
-            for (Path group : groups.filter(group -> cluster.isOfTopic(client, group, TOPIC))
-                    .toList()) {
-                try (var all = Files.list(group.resolve("current"))) {
-                    for (Path file : all.filter(f -> f.getFileName().toString().startsWith("log_"))
-                            .toList()) {
-                        files.put(file, Files.readAllBytes(file));
-                    }
+        try (var all = Files.walk(raft)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                if (file.startsWith(raft.resolve("journal"))
+                        || (file.getFileName().toString().startsWith("log_")
+                                && cluster.isOfTopic(client, file.getParent().getParent(), TOPIC))) {
+                    files.put(file, Files.readAllBytes(file));
                 }
             }
         }
         return files;
+    }
+
+    @Test
+    @OnlyOnRatis
+    void shouldCopyTheReplicasThatNeedADamagedJournal() throws Exception {
+        client.topics().create(TOPIC, PARTITIONS, 3);
+        produce(0, 100);
+        awaitAllOn(2);
+        cluster.node(2).kill();
+        Path raft = cluster.node(2).dataDirectory().resolve("raft");
+        for (Path file : logFiles(raft).keySet()) {
+            Files.writeString(file, Files.readString(file, ISO_8859_1).replace("xxxx", "xyxx"), ISO_8859_1);
+        }
+
+        cluster.restart(2);
+
+        assertThat(raft.resolve("journal-damaged")).isDirectory();
+        produce(100, 150);
+        List<Long> ends = ends();
+        assertThat(ends.stream().mapToLong(end -> end).sum()).isEqualTo(150);
+        cluster.awaitCaughtUp(client, 2, TOPIC, ends, PATIENCE);
+        assertSameEverywhere(ends);
     }
 
     @Test

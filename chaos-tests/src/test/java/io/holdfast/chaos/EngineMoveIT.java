@@ -12,7 +12,6 @@ import io.holdfast.client.QueueLeases;
 import io.holdfast.client.RecordExplanation;
 import io.holdfast.client.RecordPhase;
 import io.holdfast.client.TopicPartition;
-import java.io.File;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -54,7 +53,7 @@ class EngineMoveIT extends SharedCluster {
             awaitFilesOf(Engine.SHARED);
             load.awaitProgress(200, PATIENCE);
             client.cluster().forceEngine(Engine.RATIS);
-            await("a partition has moved back", PATIENCE, () -> files(1, "raft") > 2);
+            await("a partition has moved back", PATIENCE, () -> ratisGroups(1) > 1);
             NODES.forEach(node -> cluster.node(node).kill());
             cluster.startAll();
             awaitFilesOf(Engine.RATIS);
@@ -76,13 +75,19 @@ class EngineMoveIT extends SharedCluster {
             await(
                     "node " + node + " has only files of " + engine,
                     PATIENCE,
-                    // Ratis keeps the metadata group, and an empty folder.
-                    () -> engine == Engine.SHARED ? files(node, "raft") == 2 : files(node, "journal") == 0);
+                    // Ratis keeps the metadata group.
+                    () -> engine == Engine.SHARED ? ratisGroups(node) == 1 : files(node, "journal").isEmpty());
         }
     }
 
-    private static int files(int node, String folder) {
-        File[] files = cluster.dataDirectory(node).resolve(folder).toFile().listFiles();
-        return files == null ? 0 : files.length;
+    private static long ratisGroups(int node) {
+        return files(node, "raft").stream()
+                .filter(name -> name.matches("[-0-9a-f]{36}"))
+                .count();
+    }
+
+    private static List<String> files(int node, String folder) {
+        String[] names = cluster.dataDirectory(node).resolve(folder).toFile().list();
+        return names == null ? List.of() : List.of(names);
     }
 }

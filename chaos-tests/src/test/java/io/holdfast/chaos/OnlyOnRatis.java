@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 
-/** A test of something that the shared engine does not have: hibernation, a Raft log for each partition, or records that are written once. */
+/** A test of something that the shared engine does not have: hibernation, a Raft folder for each partition, or records that are written once. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("only-ratis")

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every payload byte is written once per replica: counted by the kernel, not timed.
+ * Every payload byte of a large entry is written once per replica: counted by the kernel, not timed.
  *
  * <p>{@code wchar} of /proc/PID/io counts bytes written to files and sockets together. The leader must send the payload
  * to two followers, so at least two bytes per payload byte went to sockets; all the rest is counted against the files,
@@ -40,7 +40,7 @@ class WriteOnceIT extends SharedCluster {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {64 << 10, 1 << 20})
+    @ValueSource(ints = {256 << 10, 1 << 20})
     void shouldWriteEachByteOncePerReplica(int batchBytes) throws Exception {
         String topic = "once-" + batchBytes;
         client.topics().create(topic, 1, 3);

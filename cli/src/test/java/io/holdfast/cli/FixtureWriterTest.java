@@ -71,6 +71,37 @@ class FixtureWriterTest {
         }
     }
 
+    /**
+     * The journal of Ratis, with small and large entries that no checkpoint has. The first start writes Ratis' files, the second moves their
+     * entries, and the third begins a file that says where the log ends.
+     */
+    @Test
+    void writeRaftJournal() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(
+                folder.resolve("journal"), 1, List.of("partitions.hibernate-after: 0s", "raft.checkpoint-interval: 1h"));
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            int level = 0;
+            for (int start = 0; start < 3; start++) {
+                node.setLauncher(List.of(), Map.of("HOLDFAST_RAFT_JOURNAL", String.valueOf(start > 0)));
+                cluster.start(PATIENCE);
+                try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                    level = client.cluster().describe().featureLevel();
+                    if (start == 0) {
+                        StoredLargeEntries.write(client);
+                    } else {
+                        StoredLargeEntries.append(client);
+                    }
+                }
+                node.kill();
+            }
+            zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-journal.zip"));
+        } finally {
+            cluster.kill();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void writeMirrors(String engine) throws Exception {

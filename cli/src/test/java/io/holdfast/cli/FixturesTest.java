@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Collections;
 import com.google.common.collect.Comparators;
 import io.holdfast.client.Binding;
 import io.holdfast.client.ClientSettings;
@@ -128,6 +129,24 @@ class FixturesTest {
             if (level >= 3) {
                 new StoredQuorumQueue(client).assertKept();
             }
+        }
+    }
+
+    @Test
+    void shouldOpenTheJournalOfRatisWithMovedSmallAndLargeEntries() throws Exception {
+        Path data = unzip(4, "ratis-journal");
+        assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), "between")).isTrue();
+        assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), StoredLargeEntries.LARGE))
+                .isFalse();
+
+        try (Node node = OneNode.start(data, host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredLargeEntries.append(client);
+
+            assertThat(StoredState.values(client, StoredLargeEntries.TOPIC))
+                    .isEqualTo(Collections.nCopies(4, StoredLargeEntries.VALUES).stream()
+                            .flatMap(List::stream)
+                            .toList());
         }
     }
 

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Small and large records in one partition. From feature level 2 on, the journal of the shared engine has only the small ones. */
+/** Small and large records in one partition. From feature level 2 on, a journal has only the small ones. */
 final class StoredLargeEntries {
     static final String TOPIC = "pictures";
     static final String LARGE = "large ".repeat(30_000);
@@ -22,6 +22,10 @@ final class StoredLargeEntries {
 
     static void write(HoldfastClient client) {
         client.topics().create(TOPIC, 1, 1);
+        append(client);
+    }
+
+    static void append(HoldfastClient client) {
         try (Producer producer = client.newProducer()) {
             for (String value : VALUES) {
                 producer.send(ProducerRecord.of(TOPIC, null, value.getBytes(UTF_8)))
@@ -30,7 +34,7 @@ final class StoredLargeEntries {
         }
     }
 
-    /** Whether a file of the journal in this data directory has the text. The node must not run. */
+    /** Whether a file of the journal in this data directory, or in its folder {@code raft}, has the text. The node must not run. */
     static boolean isInJournal(Path data, String text) throws IOException {
         try (Stream<Path> files = Files.list(data.resolve("journal"))) {
             for (Path file :

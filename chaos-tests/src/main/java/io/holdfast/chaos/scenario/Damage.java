@@ -61,7 +61,7 @@ public enum Damage {
         SEGMENTS(".*/partitions/.*\\.batches"),
         /** Where which offset is. */
         INDEXES(".*/partitions/.*\\.index"),
-        /** The Raft logs of Ratis, and the journal of the shared engine. */
+        /** The log files of Ratis, and the journals. */
         RAFT_LOG(".*/current/log_.*|.*\\.journal"),
         /** Term and vote. */
         VOTES(".*/current/raft-meta"),
@@ -89,7 +89,7 @@ public enum Damage {
             try (Stream<Path> all = Files.walk(data)) {
                 return all.filter(file -> file.toString().matches(pattern))
                         .filter(file ->
-                                !file.startsWith(data.resolve("damaged")) && !file.startsWith(data.resolve("native")))
+                                Stream.of("damaged", "raft/journal-damaged", "native").map(data::resolve).noneMatch(file::startsWith))
                         .filter(file -> file.toFile().isFile() && file.toFile().length() > 8)
                         .sorted()
                         .toList();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.raft.GroupId;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
@@ -125,6 +126,9 @@ class UpgradeIT {
                     protocols.start(release, environment, folder);
                 }
                 upgradeAndReturn(release);
+                if (engine.equals("ratis")) {
+                    moveLogsToTheJournal();
+                }
                 protocols.finishAndCheck();
                 assertOnEachNode("numbers", load.finish());
                 assertOnEachNode("steps", steps);
@@ -175,6 +179,44 @@ class UpgradeIT {
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
         useLevel2("upgraded");
         awaitLoad();
+    }
+
+    /** Partitions that stay active move when their node restarts. Node 1 is killed in the middle of that. */
+    private void moveLogsToTheJournal() throws Exception {
+        for (LocalNode node : cluster.nodes()) {
+            awaitLevel(node);
+            assertThat(raftFiles(node, "log_")).isNotEmpty();
+            node.kill(); // so that the logs have entries after their checkpoints
+            if (node.id() == 1) {
+                int moved = raftFiles(node, "needs-journal").size();
+                node.start();
+                RunningCluster.await(
+                        "a log to move", PATIENCE, () -> raftFiles(node, "needs-journal").size() > moved);
+                node.kill();
+            }
+            node.start();
+            node.awaitReady(PATIENCE);
+            awaitLoad();
+            RunningCluster.await("all logs to move", PATIENCE, () -> raftFiles(node, "log_").isEmpty());
+        }
+    }
+
+    /** The files in the Raft folders of the topics under load whose names begin with this prefix. */
+    private List<String> raftFiles(LocalNode node, String prefix) {
+        Path raft = node.dataDirectory().resolve("raft");
+        return Stream.of("numbers", "steps")
+                .map(topic -> client.topics().get(topic).id())
+                .flatMap(id -> IntStream.range(0, PARTITIONS).mapToObj(partition -> GroupId.ofPartition(id, partition)))
+                .flatMap(group -> Stream.of(raft.resolve(group.uuid() + "/current").toFile().list()))
+                .filter(name -> name.startsWith(prefix))
+                .toList();
+    }
+
+    private static void awaitLevel(LocalNode node) {
+        RunningCluster.await(
+                "node " + node.id() + " to know the level",
+                PATIENCE,
+                () -> Files.exists(node.dataDirectory().resolve("format-2-level-" + FeatureLevel.KNOWN)));
     }
 
     /** The released version would ignore these, and deliver or keep the wrong records. */
@@ -312,10 +354,7 @@ class UpgradeIT {
 
     private void assertRefusesTheReleasedVersion(Release release) throws Exception {
         LocalNode node = cluster.node(3);
-        RunningCluster.await(
-                "node 3 to know the level",
-                PATIENCE,
-                () -> Files.exists(node.dataDirectory().resolve("format-2-level-" + FeatureLevel.KNOWN)));
+        awaitLevel(node);
         node.kill(); // so that the node has entries of the new level to replay
         Map<Path, HashCode> before = hashes(node.dataDirectory());
         choose(release.classPath());

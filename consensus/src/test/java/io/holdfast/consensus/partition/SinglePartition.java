@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.consensus.raft.CheckpointSource;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.consumer.OneTopic;
 import io.holdfast.consensus.memory.MemoryBudget;
@@ -72,13 +73,24 @@ public final class SinglePartition implements Closeable {
             ScheduledExecutorService timer,
             IntFunction<String> addressOf)
             throws IOException {
+        return host(folder, tables, readers, timer, addressOf, (node, request, part) -> {
+            throw new IOException("there is nothing to copy");
+        });
+    }
+
+    static PartitionHost host(
+            Path folder,
+            StateTables tables,
+            PayloadReaders readers,
+            ScheduledExecutorService timer,
+            IntFunction<String> addressOf,
+            CheckpointSource source)
+            throws IOException {
         return new PartitionHost(
                 folder.resolve("partitions"),
                 tables,
                 readers,
-                (node, request, part) -> {
-                    throw new IOException("there is nothing to copy");
-                },
+                source,
                 new GroupListener() {},
                 timer,
                 addressOf,

@@ -2,6 +2,9 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.Parameter;
 import io.holdfast.consensus.raft.Forgetful;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,8 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower has copied a checkpoint, but no leader asks for the result. */
+@ParameterizedClass
+@EnumSource(RaftTrio.Logs.class)
 class ForgottenInstallTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(1_500);
+
+    @Parameter
+    private RaftTrio.Logs logs;
 
     @TempDir
     private Path folder;
@@ -20,7 +28,7 @@ class ForgottenInstallTest {
     /** The leader that requested the copy may no longer lead, or may have found that no copy was needed. */
     @Test
     void theLeaderAsksWhenItsEntriesAreRefused() throws Exception {
-        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT)) {
+        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT, logs)) {
             trio.tellToInstall(1);
             RaftTrio.get(trio.leader().propose(Forgetful.entry("x")));
             RaftTrio.await(() -> trio.replica(1).appliedIndex() >= trio.leader().appliedIndex());
@@ -30,7 +38,7 @@ class ForgottenInstallTest {
     /** The log of the new leader begins earlier than that of the leader that requested the copy. */
     @Test
     void howeverMuchOfTheLogItHas() throws Exception {
-        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT)) {
+        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT, logs)) {
             for (int i = 0; i < 20; i++) {
                 RaftTrio.get(trio.leader().propose(Forgetful.entry("x")));
             }
@@ -42,7 +50,7 @@ class ForgottenInstallTest {
 
     @Test
     void wheneverTheLogOfWhoAsksBegins() throws Exception {
-        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT)) {
+        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT, logs)) {
             for (int i = 0; i < 20; i++) {
                 RaftTrio.get(trio.leader().propose(Forgetful.entry("x")));
             }

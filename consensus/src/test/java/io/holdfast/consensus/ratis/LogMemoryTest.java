@@ -2,6 +2,8 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -25,18 +27,20 @@ class LogMemoryTest {
     private Path folder;
 
     /** Nobody starts an election by itself. */
-    private RaftTrio start() throws Exception {
+    private RaftTrio start(RaftTrio.Logs logs) throws Exception {
         return new RaftTrio(
                 folder,
                 RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000),
                 3,
                 GroupId.ofPartition(7, 0),
+                logs,
                 budget);
     }
 
-    @Test
-    void shouldKeepNoAppliedEntryAndSendItFromItsFile() throws Exception {
-        try (RaftTrio trio = start()) {
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepNoAppliedEntryAndSendItFromItsFile(RaftTrio.Logs logs) throws Exception {
+        try (RaftTrio trio = start(logs)) {
             propose(trio, 1, 10);
             awaitApplied(trio, 1);
             trio.hibernate(1);
@@ -59,7 +63,7 @@ class LogMemoryTest {
     @Test
     void shouldShortenLogsOnlyWhileTheirIndexesTakeTooMuch() throws Exception {
         MemoryShare index = budget.share(MemoryUse.RAFT_INDEX);
-        try (RaftTrio trio = start()) {
+        try (RaftTrio trio = start(RaftTrio.Logs.FILES)) {
             propose(trio, 1_000, 10);
             awaitApplied(trio, 1);
             awaitApplied(trio, 2);

@@ -2,6 +2,9 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.Parameter;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.Forgetful;
 import java.nio.file.Path;
@@ -12,10 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower must copy a checkpoint although its Raft log is longer. It has applied only a little of that log. */
+@ParameterizedClass
+@EnumSource(RaftTrio.Logs.class)
 class LongerLogTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(1_500);
     private static final int ENTRIES = 40;
     private static final int ENTRIES_AFTER_THE_CHECKPOINT = 10;
+
+    @Parameter
+    private RaftTrio.Logs logs;
 
     @TempDir
     private Path folder;
@@ -23,7 +31,7 @@ class LongerLogTest {
     /** A former member was restarted and is added again. It does not know yet what is committed. */
     @Test
     void itGoesOnWithItsLog() throws Exception {
-        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT)) {
+        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT, logs)) {
             for (int i = 0; i < ENTRIES; i++) {
                 RaftTrio.get(trio.leader().propose(Forgetful.entry("x")));
             }

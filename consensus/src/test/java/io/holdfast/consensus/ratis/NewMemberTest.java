@@ -2,6 +2,9 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.Parameter;
 import io.holdfast.consensus.raft.Forgetful;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,8 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member to which nothing has come yet. */
+@ParameterizedClass
+@EnumSource(RaftTrio.Logs.class)
 class NewMemberTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+
+    @Parameter
+    private RaftTrio.Logs logs;
 
     @TempDir
     private Path folder;
@@ -18,7 +26,7 @@ class NewMemberTest {
     /** The one with all and the one with nothing are two of three: the leader may be gone for good. */
     @Test
     void itCanMakeALeaderOfWhoHasAll() throws Exception {
-        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT, 2)) {
+        try (RaftTrio trio = new RaftTrio(folder, ELECTION_TIMEOUT, 2, logs)) {
             RaftTrio.get(trio.leader().propose(Forgetful.entry("x")));
             long end = trio.leader().logEnd().index();
             trio.closeLeader();

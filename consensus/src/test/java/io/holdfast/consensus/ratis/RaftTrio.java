@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A Raft group of three in this process, over real connections. */
 public final class RaftTrio implements Closeable {
-    private static final GroupId GROUP = GroupId.METADATA;
     private static final long SECONDS_MAX = 120;
     private static final long LOOK_MS = 50;
     private static final int LOOKS_PER_ELECTION = 20;
@@ -47,20 +46,39 @@ public final class RaftTrio implements Closeable {
     private record Member(
             RatisHost host, Peer peer, ReplicatedGroup replica, AtomicReference<@Nullable EntryId> disk) {}
 
+    /** Where the members keep their Raft logs. */
+    enum Logs {
+        FILES,
+        JOURNAL;
+
+        /** The log of the metadata never moves to the journal. */
+        GroupId group() {
+            return this == FILES ? GroupId.METADATA : GroupId.ofPartition(7, 0);
+        }
+    }
+
     /** The leader first. */
     private final List<Member> members = new ArrayList<>();
 
     private final List<Peer> peers;
 
     public RaftTrio(Path folder, Duration electionTimeout) throws IOException, InterruptedException {
-        this(folder, electionTimeout, 3);
+        this(folder, electionTimeout, Logs.FILES);
+    }
+
+    RaftTrio(Path folder, Duration electionTimeout, Logs logs) throws IOException, InterruptedException {
+        this(folder, electionTimeout, 3, logs);
         awaitReadable(replica(1));
         awaitReadable(replica(2));
     }
 
     /** @param open how many are open at first; the others come last */
     public RaftTrio(Path folder, Duration electionTimeout, int open) throws IOException, InterruptedException {
-        this(folder, settings(electionTimeout, 4 << 20, 1_000_000), open);
+        this(folder, electionTimeout, open, Logs.FILES);
+    }
+
+    RaftTrio(Path folder, Duration electionTimeout, int open, Logs logs) throws IOException, InterruptedException {
+        this(folder, settings(electionTimeout, 4 << 20, 1_000_000), open, logs.group(), logs, MemoryBudget.ofThisHeap());
     }
 
     /** Checkpoints only when asked for. */
@@ -70,11 +88,11 @@ public final class RaftTrio implements Closeable {
     }
 
     public RaftTrio(Path folder, RaftSettings settings, int open) throws IOException, InterruptedException {
-        this(folder, settings, open, GROUP, MemoryBudget.ofThisHeap());
+        this(folder, settings, open, GroupId.METADATA, Logs.FILES, MemoryBudget.ofThisHeap());
     }
 
     /** @param memory one for all members */
-    RaftTrio(Path folder, RaftSettings settings, int open, GroupId group, MemoryBudget memory)
+    RaftTrio(Path folder, RaftSettings settings, int open, GroupId group, Logs logs, MemoryBudget memory)
             throws IOException, InterruptedException {
         List<Peer> peers = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
@@ -93,7 +111,7 @@ public final class RaftTrio implements Closeable {
                     null,
                     memory,
                     new RatisJournal.Setup(
-                            JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), () -> false, failure -> {}));
+                            JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), () -> logs == Logs.JOURNAL, failure -> {}));
             host.start();
             ReplicatedGroup replica = host.closed(group, ClosedState.neverOpened(peers));
             AtomicReference<@Nullable EntryId> disk = new AtomicReference<>();
@@ -212,7 +230,7 @@ public final class RaftTrio implements Closeable {
                 .setRequestorId(RatisIds.of(members.get(0).peer).toByteString())
                 .setReplyId(RatisIds.of(follower).toByteString())
                 .setRaftGroupId(
-                        RaftGroupIdProto.newBuilder().setId(RatisIds.of(GROUP).toByteString()))
+                        RaftGroupIdProto.newBuilder().setId(RatisIds.of(leader().group()).toByteString()))
                 .build();
         InstallSnapshotRequestProto.Builder told = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(header)

@@ -2,6 +2,9 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.Parameter;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import java.io.IOException;
@@ -18,11 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Linearizable reads. */
+@ParameterizedClass
+@EnumSource(RaftTrio.Logs.class)
 class ReadBarrierTest {
     /** Time for which a leader without answers continues to lead. Longer than each test. */
     private static final Duration LONG = Duration.ofSeconds(20);
 
     private static final long NOTHING_COMES_MS = 400;
+
+    @Parameter
+    private RaftTrio.Logs logs;
 
     @TempDir
     private Path folder;
@@ -31,7 +39,7 @@ class ReadBarrierTest {
 
     @BeforeEach
     void start() throws Exception {
-        trio = new RaftTrio(folder, LONG);
+        trio = new RaftTrio(folder, LONG, logs);
     }
 
     @AfterEach
@@ -78,7 +86,7 @@ class ReadBarrierTest {
     @Test
     void readersOfANewLeaderDoNotWaitForTheOldOne() throws Exception {
         trio.close();
-        trio = new RaftTrio(folder.resolve("impatient"), Duration.ofSeconds(2));
+        trio = new RaftTrio(folder.resolve("impatient"), Duration.ofSeconds(2), logs);
         trio.closeLeader();
 
         List<CompletableFuture<Void>> reads = new ArrayList<>();

@@ -3,6 +3,9 @@ package io.holdfast.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.Parameter;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.Peer;
 import java.io.IOException;
@@ -17,8 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader with an older list of members requests a copy from a follower. */
+@ParameterizedClass
+@EnumSource(RaftTrio.Logs.class)
 class StaleInstallTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(1_500);
+
+    @Parameter
+    private RaftTrio.Logs logs;
 
     @TempDir
     private Path folder;
@@ -29,7 +37,7 @@ class StaleInstallTest {
 
     @BeforeEach
     void aMemberHasGone() throws Exception {
-        trio = new RaftTrio(folder, ELECTION_TIMEOUT);
+        trio = new RaftTrio(folder, ELECTION_TIMEOUT, logs);
         List<Peer> founders = trio.founders();
         before = RaftTrio.configuration(trio.leader().membersIndex(), founders);
         now = founders.subList(0, 2);

@@ -5,6 +5,7 @@ import static io.holdfast.internal.v1.PartitionEngine.PARTITION_ENGINE_SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -62,7 +63,7 @@ class ReplicaRecoveriesTest {
         node.state.publish(metadata.image());
         node.replicas.add(metadata.image(), metadata.image().topic("orders"), 0);
         append(10);
-        append(40 << 10);
+        append(PayloadStore.WRITTEN_ONCE_BYTES_MIN);
     }
 
     @AfterEach

@@ -5,6 +5,7 @@ import static io.holdfast.internal.v1.PartitionEngine.PARTITION_ENGINE_SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.AppendResult;
@@ -270,13 +271,13 @@ class ReplicaSealsTest {
         assertThat(replica().group().term()).isGreaterThan(term);
         term = replica().group().term();
         append();
-        assertThat(replica().log().read(0, records, 1 << 20).batches()).hasSize(records);
+        assertThat(replica().log().read(0, records, 8 << 20).batches()).hasSize(records);
     }
 
     /** The record is so large that Ratis keeps it only in the segment. */
     private void append() {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(0, null, new byte[40 << 10]));
+        batch.add(new LogRecord(0, null, new byte[PayloadStore.WRITTEN_ONCE_BYTES_MIN]));
         AppendResult result = replica()
                 .writes()
                 .append(new BatchAppend(batch.build(), null, BatchAppend.Terms.NONE))
