@@ -97,13 +97,13 @@ raft:
   # Size of the files of a Raft log that is not in a journal. They contain the headers of entries, and the batches of an entry if
   # these have at most 32 KiB together. The log is deleted by whole files.
   log-segment-size: 1MiB
-  # Number of entries before the last checkpoint that stay in the Raft log. A replica that is further behind copies a checkpoint.
-  # Outside a journal, these entries keep copies of small batches even after their records are deleted: on a quiet partition, until
+  # Number of entries before the last checkpoint that stay in a Raft log that is not in a journal. A replica that is further behind
+  # copies a checkpoint. These entries keep copies of small batches even after their records are deleted: on a quiet partition, until
   # the topic is deleted.
   log-entries-kept: 10000
   # Whether the partitions on Ratis keep their Raft logs in one journal, with one flush for all. It needs feature level 4. A log moves
   # there when its replica next opens, and never moves back. false: the other logs keep files of their own, which is much slower.
-  journal: false
+  journal: true
 
 partitions:
   # What replicates the partitions: ratis, with threads for each active partition, or shared, with a few threads for all. Use shared
@@ -116,9 +116,9 @@ partitions:
   # Several loops need feature level 2, and each keeps up to 64 MiB of entries in the heap. After you lower the number, the other
   # loops keep their replicas.
   loops: 0
-  # Size of the entries that each journal keeps. A replica that is further behind copies a checkpoint. A restart
-  # reads the whole journal. Under load, each journal can take twice this space. With the shared engine, raft.checkpoint-entries and
-  # raft.log-* apply only to the metadata group.
+  # Size of the entries that each journal keeps. Ratis has one journal, and the shared engine one for each loop. A replica that is
+  # further behind copies a checkpoint. A restart reads the whole journal. Under load, each journal can take twice this space.
+  # With the shared engine, raft.checkpoint-entries applies only to the metadata group.
   # Make the size larger than the records that arrive while a node restarts. If entries without a checkpoint reach four times this
   # size, or 1 GiB if that is more, leaders on the shared engine refuse writes (OVERLOADED).
   journal-size: 512MiB

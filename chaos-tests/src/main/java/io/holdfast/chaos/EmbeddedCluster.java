@@ -49,6 +49,9 @@ public final class EmbeddedCluster extends RunningCluster {
             throws IOException {
         List<String> yaml = new ArrayList<>(extraYaml);
         yaml.addAll(List.of("shutdown:", "  timeout: 0s")); // all nodes stop at once, so no other node can take over
+        if (yaml.stream().noneMatch(line -> line.contains("journal-size"))) {
+            yaml.add("partitions.journal-size: 64MiB"); // the files may be in memory
+        }
         LocalCluster layout =
                 LocalCluster.createOnFreePorts(MemoryFolders.create("holdfast-test-", MEMORY_BYTES_MIN), nodes, yaml);
         if (secured) {

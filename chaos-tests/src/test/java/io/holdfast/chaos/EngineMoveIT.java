@@ -76,7 +76,9 @@ class EngineMoveIT extends SharedCluster {
                     "node " + node + " has only files of " + engine,
                     PATIENCE,
                     // Ratis keeps the metadata group.
-                    () -> engine == Engine.SHARED ? ratisGroups(node) == 1 : files(node, "journal").isEmpty());
+                    () -> engine == Engine.SHARED
+                            ? ratisGroups(node) == 1
+                            : files(node, "journal").isEmpty());
         }
     }
 

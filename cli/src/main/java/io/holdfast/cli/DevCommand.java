@@ -62,6 +62,7 @@ final class DevCommand implements Callable<Integer> {
                 "listen.raft-port=" + (port + 1),
                 "listen.http-port=" + (port + 2),
                 "listen.node-port=" + (port + 3),
+                "partitions.journal-size=64MiB", // it may be in memory, and no follower needs it
                 "cluster.initial-nodes=1@127.0.0.1:" + (port + 3)));
         for (LocalGateway gateway : LocalGateway.values()) {
             String flag = gateway.setting().key() + "=";

@@ -44,7 +44,7 @@ final class EngineCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "ENGINE",
-            description = "ratis: a Raft log for each partition. shared: one journal, or a few, for all partitions of a"
+            description = "ratis: threads for each active partition. shared: a few threads for all partitions of a"
                     + " node, for many busy partitions.")
     @Nullable
     Engine engine;

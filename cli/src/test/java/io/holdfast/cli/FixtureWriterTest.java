@@ -78,7 +78,9 @@ class FixtureWriterTest {
     @Test
     void writeRaftJournal() throws Exception {
         LocalCluster cluster = LocalCluster.createOnFreePorts(
-                folder.resolve("journal"), 1, List.of("partitions.hibernate-after: 0s", "raft.checkpoint-interval: 1h"));
+                folder.resolve("journal"),
+                1,
+                List.of("partitions.hibernate-after: 0s", "raft.checkpoint-interval: 1h"));
         cluster.setClassPath(classPath);
         LocalNode node = cluster.node(1);
         try {

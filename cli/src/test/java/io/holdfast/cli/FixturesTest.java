@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Collections;
 import com.google.common.collect.Comparators;
 import io.holdfast.client.Binding;
 import io.holdfast.client.ClientSettings;
@@ -30,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -135,7 +135,8 @@ class FixturesTest {
     @Test
     void shouldOpenTheJournalOfRatisWithMovedSmallAndLargeEntries() throws Exception {
         Path data = unzip(4, "ratis-journal");
-        assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), "between")).isTrue();
+        assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), "between"))
+                .isTrue();
         assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), StoredLargeEntries.LARGE))
                 .isFalse();
 

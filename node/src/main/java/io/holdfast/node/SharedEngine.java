@@ -118,7 +118,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
     public synchronized void remove() throws IOException {
         stop();
         if (!isClosed && folders.delete()) {
-            LOG.info("deleted the journal, because no partition of this node runs on the shared engine");
+            LOG.info("deleted the journal of the shared engine, because no partition of this node runs on it");
         }
     }
 

@@ -94,6 +94,7 @@ public final class EmbeddedNode implements AutoCloseable {
                 // No other node could lead.
                 "raft.election-timeout-min=50ms",
                 "raft.election-timeout-max=100ms",
+                "partitions.journal-size=64MiB", // no follower needs it
                 "shutdown.timeout=0s"));
         for (int i = 0; i < gateways.size(); i++) {
             all.add(gateways.get(i).key() + "=" + ports.get(4 + i));

@@ -88,8 +88,9 @@ public enum Damage {
         List<Path> files(Path data) throws IOException {
             try (Stream<Path> all = Files.walk(data)) {
                 return all.filter(file -> file.toString().matches(pattern))
-                        .filter(file ->
-                                Stream.of("damaged", "raft/journal-damaged", "native").map(data::resolve).noneMatch(file::startsWith))
+                        .filter(file -> Stream.of("damaged", "raft/journal-damaged", "native")
+                                .map(data::resolve)
+                                .noneMatch(file::startsWith))
                         .filter(file -> file.toFile().isFile() && file.toFile().length() > 8)
                         .sorted()
                         .toList();

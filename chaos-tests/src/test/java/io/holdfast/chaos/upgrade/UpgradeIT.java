@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.consensus.raft.GroupId;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
@@ -28,6 +27,7 @@ import io.holdfast.client.QueueSettings;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.raft.GroupId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,13 +191,16 @@ class UpgradeIT {
                 int moved = raftFiles(node, "needs-journal").size();
                 node.start();
                 RunningCluster.await(
-                        "a log to move", PATIENCE, () -> raftFiles(node, "needs-journal").size() > moved);
+                        "a log to move",
+                        PATIENCE,
+                        () -> raftFiles(node, "needs-journal").size() > moved);
                 node.kill();
             }
             node.start();
             node.awaitReady(PATIENCE);
             awaitLoad();
-            RunningCluster.await("all logs to move", PATIENCE, () -> raftFiles(node, "log_").isEmpty());
+            RunningCluster.await(
+                    "all logs to move", PATIENCE, () -> raftFiles(node, "log_").isEmpty());
         }
     }
 
@@ -207,7 +210,8 @@ class UpgradeIT {
         return Stream.of("numbers", "steps")
                 .map(topic -> client.topics().get(topic).id())
                 .flatMap(id -> IntStream.range(0, PARTITIONS).mapToObj(partition -> GroupId.ofPartition(id, partition)))
-                .flatMap(group -> Stream.of(raft.resolve(group.uuid() + "/current").toFile().list()))
+                .flatMap(group -> Stream.of(
+                        raft.resolve(group.uuid() + "/current").toFile().list()))
                 .filter(name -> name.startsWith(prefix))
                 .toList();
     }

@@ -2,7 +2,6 @@ package io.holdfast.consensus.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.record.RecordBatch;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -10,6 +9,7 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.ratis.RaftTrio;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -146,8 +146,8 @@ class JournalPartitionTest {
         for (int size : new int[] {SIZES[random.nextInt(3)], SIZES[4], SIZES[0]}) {
             lost.add(node.replica.writes().append(new BatchAppend(batch(size, -1), null, BatchAppend.Terms.NONE)));
         }
-        RaftTrio.await(() ->
-                node.replica.group().logEnd().index() > end || !node.replica.group().isLeader());
+        RaftTrio.await(() -> node.replica.group().logEnd().index() > end
+                || !node.replica.group().isLeader());
         node.stop();
         for (PartitionNode other : others) {
             start(other);
@@ -189,7 +189,8 @@ class JournalPartitionTest {
             int sequence = acknowledged.size();
             ByteBuffer batch = batch(size, sequence);
             acknowledged.add(hash(batch));
-            appends.add(new BatchAppend(batch, new BatchAppend.Sequence(PRODUCER, 0, sequence), BatchAppend.Terms.NONE));
+            appends.add(
+                    new BatchAppend(batch, new BatchAppend.Sequence(PRODUCER, 0, sequence), BatchAppend.Terms.NONE));
         }
         RaftTrio.await(() -> {
             PartitionNode leader = leader();

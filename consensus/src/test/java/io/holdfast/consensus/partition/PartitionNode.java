@@ -29,7 +29,6 @@ final class PartitionNode {
     private static final RaftSettings SETTINGS =
             new RaftSettings(Duration.ofMillis(400), Duration.ofMillis(800), ENTRY_BYTES_MAX, 1_000_000, 4096, 10);
 
-
     final Peer self;
     volatile PartitionReplica replica;
 
@@ -64,8 +63,7 @@ final class PartitionNode {
                 false,
                 null,
                 MemoryBudget.ofThisHeap(),
-                new RatisJournal.Setup(
-                        JOURNAL, () -> takesLogs, failure -> {}));
+                new RatisJournal.Setup(JOURNAL, () -> takesLogs, failure -> {}));
         partitions = SinglePartition.host(folder, tables, readers, timer, node -> "", source);
         replica = partitions.interrupted(raft, GROUP, ClosedState.neverOpened(peers), STAYS_CLOSED);
         raft.start();

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import io.holdfast.consensus.raft.CheckpointSource;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.consumer.OneTopic;
 import io.holdfast.consensus.memory.MemoryBudget;
@@ -8,6 +7,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
+import io.holdfast.consensus.raft.CheckpointSource;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;

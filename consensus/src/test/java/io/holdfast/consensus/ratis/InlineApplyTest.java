@@ -77,7 +77,11 @@ class InlineApplyTest {
             return applied.stream().anyMatch(Applied::isOnLoop);
         });
 
-        assertThat(applied).map(Applied::index).doesNotHaveDuplicates().isSorted().isEqualTo(answers);
+        assertThat(applied)
+                .map(Applied::index)
+                .doesNotHaveDuplicates()
+                .isSorted()
+                .isEqualTo(answers);
         assertThat(applied).filteredOn(Applied::isOnLoop).map(Applied::command).containsOnly("quick");
     }
 

@@ -2,9 +2,6 @@ package io.holdfast.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.Parameter;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.Forgetful;
 import java.nio.file.Path;
@@ -13,6 +10,9 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A follower must copy a checkpoint although its Raft log is longer. It has applied only a little of that log. */
 @ParameterizedClass

@@ -78,7 +78,13 @@ public final class RaftTrio implements Closeable {
     }
 
     RaftTrio(Path folder, Duration electionTimeout, int open, Logs logs) throws IOException, InterruptedException {
-        this(folder, settings(electionTimeout, 4 << 20, 1_000_000), open, logs.group(), logs, MemoryBudget.ofThisHeap());
+        this(
+                folder,
+                settings(electionTimeout, 4 << 20, 1_000_000),
+                open,
+                logs.group(),
+                logs,
+                MemoryBudget.ofThisHeap());
     }
 
     /** Checkpoints only when asked for. */
@@ -111,7 +117,9 @@ public final class RaftTrio implements Closeable {
                     null,
                     memory,
                     new RatisJournal.Setup(
-                            JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), () -> logs == Logs.JOURNAL, failure -> {}));
+                            JournalSettings.ofSize(1 << 20, Duration.ofDays(1)),
+                            () -> logs == Logs.JOURNAL,
+                            failure -> {}));
             host.start();
             ReplicatedGroup replica = host.closed(group, ClosedState.neverOpened(peers));
             AtomicReference<@Nullable EntryId> disk = new AtomicReference<>();
@@ -229,8 +237,8 @@ public final class RaftTrio implements Closeable {
         RaftRpcRequestProto header = RaftRpcRequestProto.newBuilder()
                 .setRequestorId(RatisIds.of(members.get(0).peer).toByteString())
                 .setReplyId(RatisIds.of(follower).toByteString())
-                .setRaftGroupId(
-                        RaftGroupIdProto.newBuilder().setId(RatisIds.of(leader().group()).toByteString()))
+                .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                        .setId(RatisIds.of(leader().group()).toByteString()))
                 .build();
         InstallSnapshotRequestProto.Builder told = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(header)

@@ -44,7 +44,7 @@ public enum Setting {
     RAFT_CHECKPOINT_INTERVAL("raft.checkpoint-interval", "60s"),
     RAFT_LOG_SEGMENT_SIZE("raft.log-segment-size", "1MiB"),
     RAFT_LOG_ENTRIES_KEPT("raft.log-entries-kept", "10000"),
-    RAFT_JOURNAL("raft.journal", "false"),
+    RAFT_JOURNAL("raft.journal", "true"),
     PARTITIONS_ENGINE("partitions.engine", "ratis"),
     PARTITIONS_LOOPS("partitions.loops", "0"),
     PARTITIONS_JOURNAL_SIZE("partitions.journal-size", "512MiB"),

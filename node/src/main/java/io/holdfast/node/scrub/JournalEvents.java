@@ -13,7 +13,7 @@ final class JournalEvents {
     private boolean isSending;
 
     /**
-     * @param damagedFiles counts from the start of the shared engine
+     * @param damagedFiles counts from the start of the journals
      * @param record adds an event with this text
      */
     JournalEvents(int nodeId, LongSupplier damagedFiles, Function<String, CompletableFuture<?>> record) {

@@ -5,12 +5,12 @@ import static io.holdfast.internal.v1.PartitionEngine.PARTITION_ENGINE_SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.BeginRecoveryCommand;
 import io.holdfast.internal.v1.MetadataCommand;

@@ -5,13 +5,13 @@ import static io.holdfast.internal.v1.PartitionEngine.PARTITION_ENGINE_SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.DeleteTopicCommand;
 import io.holdfast.internal.v1.MetadataCommand;
