@@ -127,8 +127,9 @@ partitions:
   # A stopped replica keeps its last records until it is replaced or its topic is deleted.
   journal-retention: 24h
   # A partition hibernates if nothing was written or requested for this time: all nodes close its replicas, which then use no
-  # threads and no processor time. The next write activates it within some tens of milliseconds. A partition that is written to
-  # regularly stays active between the writes if they are at most ten times as far apart. 0s: never.
+  # threads and no processor time. The next write activates it within some tens of milliseconds, and frequent reads do so
+  # within 5 s. A partition that is written to regularly stays active between the writes if they are at most ten times as far
+  # apart. 0s: never.
   hibernate-after: 30s
   # Number of partitions that can be active on this node at the same time. The node refuses further ones (OVERLOADED) until
   # others hibernate. Outside a journal, each has a buffer of limits.batch-size. 0: as many as have room for their buffers in

@@ -10,9 +10,9 @@
  * <p>The batches of a produce request stay in the buffer of the request until they are copied into their Raft entry. {@code BatchWriter}
  * checks the permission once for each topic of a request, and remembers nothing between requests.
  *
- * <p>On the shared engine, a request with small uncompressed batches runs on the event loop of its connection, and wakes the engine once.
- * Other requests run on the pool, and later ones wait behind them ({@code SerialExecutor}). On Ratis the proposing thread may write to the
- * disk. If members of a queue group wait for the records, that thread decides their leases, so such requests use the pool too.
+ * <p>A request with small uncompressed batches runs on the event loop of its connection, and wakes the engine once.
+ * Other requests run on the pool, and later ones wait behind them ({@code SerialExecutor}). Without a journal, the proposing thread may
+ * write to the disk. If members of a queue group wait for the records, that thread decides their leases. So these requests use the pool too.
  *
  * <p>A fetch reads from the segment into a buffer outside the heap, checks and stamps the batches there, and the socket sends from it
  * ({@code ResponseMemory}). {@code sendfile} would save a copy, but could neither check the batches nor stamp their offsets. gRPC takes
