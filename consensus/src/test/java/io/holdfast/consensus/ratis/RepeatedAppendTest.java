@@ -7,8 +7,8 @@ import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.Forgetful;
-import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.host.RaftSettings;
@@ -42,18 +42,25 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A follower whose disk stands still, and a leader, played here, that has waited for long enough and sends once more: what is
  * not on disk must not count the second time either.
  */
+@ParameterizedClass
+@EnumSource(RaftTrio.Logs.class)
 class RepeatedAppendTest {
-    private static final GroupId GROUP = GroupId.METADATA;
     private static final RaftSettings SETTINGS =
             new RaftSettings(Duration.ofMinutes(1), Duration.ofMinutes(2), 1 << 20, 1_000_000, 4 << 20, 1_000_000);
     private static final ClientId CLIENT = ClientId.randomId();
     private static final long SECONDS_MAX = 120;
     private static final long QUIET_MS = 300;
+
+    @Parameter
+    private RaftTrio.Logs logs;
 
     @TempDir
     private Path folder;
@@ -80,7 +87,7 @@ class RepeatedAppendTest {
         String address = peers.get(2).address();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         host = new RatisHost(peers.get(2), "127.0.0.1", port, folder, SETTINGS);
-        replica = host.closed(GROUP, ClosedState.neverOpened(peers));
+        replica = host.closed(logs.group(), ClosedState.neverOpened(peers));
         GroupMachine machine = new Forgetful(null) {
             @Override
             protected @Nullable EntryId load(EntryLog log) {
@@ -98,6 +105,11 @@ class RepeatedAppendTest {
                 }
                 written.countDown();
                 return flushed;
+            }
+
+            @Override
+            public PayloadStore payloadStore() {
+                return new WrittenPayloads(this);
             }
         };
         replica.open(peers, machine);
@@ -165,7 +177,10 @@ class RepeatedAppendTest {
         RaftTrio.await(() -> replica.logEnd().equals(new EntryId(2, 2)));
 
         flushed.complete(null);
-        assertUnanswered(replacing, next); // they are flushed together
+        assertUnanswered(next);
+        if (logs == RaftTrio.Logs.FILES) { // Ratis flushes both together
+            assertThat(replacing).isNotDone();
+        }
 
         flushedLater.complete(null);
         for (CompletableFuture<AppendEntriesReplyProto> one : List.of(replacing, next)) {
@@ -197,7 +212,7 @@ class RepeatedAppendTest {
                         .setRequestorId(RatisIds.of(peers.get(2)).toByteString())
                         .setReplyId(RatisIds.of(peers.get(1)).toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(RatisIds.of(GROUP).toByteString())))
+                                .setId(RatisIds.of(logs.group()).toByteString())))
                 .build();
         server.getServerRpc().requestVote(request);
     }
@@ -221,7 +236,7 @@ class RepeatedAppendTest {
                         .setRequestorId(RatisIds.of(peers.get(0)).toByteString())
                         .setReplyId(RatisIds.of(peers.get(2)).toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(RatisIds.of(GROUP).toByteString())))
+                                .setId(RatisIds.of(logs.group()).toByteString())))
                 .setLeaderTerm(term);
         if (firstIndex > 0) {
             request.setPreviousLog(
@@ -250,5 +265,27 @@ class RepeatedAppendTest {
                     }
                 },
                 task -> new Thread(task).start());
+    }
+
+    /** Lets a log in the journal wait for the same writes as Ratis' own log. */
+    private record WrittenPayloads(GroupMachine machine) implements PayloadStore {
+        @Override
+        public void store(List<Command> commands) {
+            commands.forEach(
+                    one -> machine.write(one.id(), one.bytes(), one.beside()).join());
+        }
+
+        @Override
+        public void truncate(long index) {}
+
+        @Override
+        public ByteBuffer withoutPayload(ByteBuffer command, int payloadBytesMin) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ByteBuffer withPayload(EntryId id, ByteBuffer command) {
+            throw new UnsupportedOperationException();
+        }
     }
 }
