@@ -13,15 +13,15 @@ final class JvmOptions {
 
     /**
      * Code is slow while it is profiled for the optimizing compiler, and with the defaults that compiler takes half of a small machine for
-     * minutes. So while it has work, a method runs without profiling for 2,048 calls, and rare methods stay there. The others are profiled
-     * for about 1,000 calls, and optimized with less inlining. The thresholds are low because most code runs once per Raft entry, so only a
-     * few hundred times a second.
+     * minutes. So while it has work, a method runs without profiling for 16,384 calls, and rare methods stay there. The others are profiled
+     * briefly, and optimized with less inlining.
      */
     private static final List<String> COMPILER = List.of(
             "-XX:Tier3DelayOn=0",
             "-XX:Tier3DelayOff=1000",
-            "-XX:Tier3InvokeNotifyFreqLog=9",
-            "-XX:Tier4InvocationThreshold=1000",
+            "-XX:Tier2InvokeNotifyFreqLog=14",
+            "-XX:Tier2BackedgeNotifyFreqLog=17",
+            "-XX:Tier4InvocationThreshold=2000",
             "-XX:FreqInlineSize=120",
             "-XX:InlineSmallCode=1000",
             "-XX:MaxInlineLevel=9",
