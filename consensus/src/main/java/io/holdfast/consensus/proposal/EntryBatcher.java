@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,8 @@ public final class EntryBatcher implements EntryProposer {
     /** Waiting bytes that justify an entry of their own while another is in flight. */
     private static final int LARGE_ENTRY_BYTES = 256 << 10;
 
+    static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final RaftProposer raft;
     private volatile EntryPacing pacing;
     private final int entryBytesMax;
@@ -54,6 +57,9 @@ public final class EntryBatcher implements EntryProposer {
     private final WindowRefill refill;
     private int entriesInFlight;
     private int batchesInFlight;
+    /** When the last entry with appends was made. */
+    private long takenNanos;
+
     private boolean proposing;
     /** The first waiting append was too large to share the entry of a command. */
     private boolean passedOver;
@@ -163,9 +169,9 @@ public final class EntryBatcher implements EntryProposer {
         return appends.isEmpty() && entriesInFlight == 0;
     }
 
-    /** Whether appends wait because other partitions have as many entries in flight as the node allows. */
-    public synchronized boolean awaitsTurn() {
-        return awaitsTurn;
+    /** Whether appends wait because the node has as many entries in flight as it allows, or because the entry before them is slow. */
+    public synchronized boolean isBehind() {
+        return awaitsTurn || (batchesInFlight > 0 && !appends.isEmpty() && pacing.nanoTime() - takenNanos > SLOW_NANOS);
     }
 
     /** Refuses the waiting appends. None of them was proposed. */
@@ -281,6 +287,7 @@ public final class EntryBatcher implements EntryProposer {
         refill.proposed();
         List<Pending> batches = appends.take(bytesMax);
         batchesInFlight += batches.size();
+        takenNanos = pacing.nanoTime();
         if (areSmall(batches)) { // commands share only small entries
             rhythm.beat(System.nanoTime());
         }

@@ -69,6 +69,10 @@ public final class EntryPacing {
         return new EntryPacing(NO_LIMIT, new SharedEntries(1, () -> false, System::nanoTime), System::nanoTime, timer);
     }
 
+    long nanoTime() {
+        return nanos.getAsLong();
+    }
+
     /** For one partition, with the clock of this pacing. */
     WindowRefill newRefill() {
         return new WindowRefill(nanos, timer);

@@ -163,6 +163,18 @@ class EntryBatcherTest {
         assertThat(commandsOf(0)).containsExactly(COMMAND);
     }
 
+    @Test
+    void shouldBeBehindWhileAppendsWaitForASlowEntry() throws Exception {
+        batcher.release();
+        batcher.append(batch(0));
+        batcher.append(batch(1));
+        assertThat(batcher.isBehind()).isFalse();
+
+        now += EntryBatcher.SLOW_NANOS + 1;
+
+        assertThat(batcher.isBehind()).isTrue();
+    }
+
     /** A decision can read from disk, and wait for the state lock. */
     @Test
     void shouldLeaveTheDecisionOfACommandToTheWorkersOfALoop() throws Exception {

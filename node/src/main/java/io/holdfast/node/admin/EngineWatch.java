@@ -45,7 +45,7 @@ final class EngineWatch implements AutoCloseable {
         int waiting = 0;
         for (PartitionReplica replica : state.openReplicas()) {
             highWatermarks.put(replica.group().group(), replica.highWatermark());
-            waiting += replica.entries().awaitsTurn() ? 1 : 0;
+            waiting += !replica.hasSharedLog() && replica.entries().isBehind() ? 1 : 0;
         }
         writes.sample(highWatermarks, now);
         overload.add(new RatisOverload.Sample(state.openOnRatis(), writes.count(now), waiting));

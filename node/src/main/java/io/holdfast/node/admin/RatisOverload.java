@@ -29,7 +29,7 @@ final class RatisOverload {
      * The replicas on Ratis at one moment.
      *
      * @param busy those that have taken records recently
-     * @param waiting those whose next Raft entry waits for its turn, because those of others fill the processors or the disk
+     * @param waiting those whose next Raft entry waits, because the processors or the disk are too busy
      */
     record Sample(int open, int busy, int waiting) {}
 
