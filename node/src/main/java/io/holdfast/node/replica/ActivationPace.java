@@ -24,9 +24,9 @@ final class ActivationPace {
         this.max = max;
     }
 
-    /** For groups that have threads and a Raft log of their own. */
+    /** For groups that have threads and files of their own. */
     static ActivationPace ofOwnLogs() {
-        return new ActivationPace(1, 4, 16);
+        return new ActivationPace(1, 16, 32);
     }
 
     /**

@@ -134,8 +134,8 @@ final class GroupActivator {
 
     /** Asks a node to open its replicas of these groups. */
     CompletableFuture<List<ActivatedGroup>> ask(int node, List<GroupId> groups) {
-        // With a shared log, a call costs more than to open a replica.
-        int callsMax = replicas.shareLog() ? 1 : Integer.MAX_VALUE;
+        // Groups share their calls. On Ratis, a replica that opens slowly must not hold up all others.
+        int callsMax = replicas.shareLog() ? 1 : 2;
         return calls.computeIfAbsent(
                         new Callee(node, callsMax), added -> new ActivationCalls(asked -> call(node, asked), callsMax))
                 .ask(groups);

@@ -23,7 +23,7 @@ class ActivationPaceTest {
             fill();
         }
 
-        assertThat(underWay.size()).isGreaterThan(before).isEqualTo(16);
+        assertThat(underWay.size()).isGreaterThan(before).isEqualTo(32);
     }
 
     @Test
