@@ -18,6 +18,9 @@ public final class InlineCommit {
         if (!LoopTurn.isWorking() || !(division.getRaftLog() instanceof JournalLog) || !isSteadyMember(division)) {
             return false;
         }
+        if (Thread.holdsLock(division)) { // it appends an entry, and Ratis has not noted who waits for that
+            return false;
+        }
         synchronized (division) { // as Ratis' thread does
             if (!isSteadyMember(division)) {
                 return false;
