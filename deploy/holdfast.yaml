@@ -107,7 +107,7 @@ raft:
 
 partitions:
   # What replicates the partitions: ratis, with threads for each active partition, or shared, with a few threads for all. Use shared
-  # for hundreds of busy partitions. All nodes of a new cluster must have the same value. To change the engine
+  # for a thousand busy partitions. All nodes of a new cluster must have the same value. To change the engine
   # of a running cluster, use holdfast cluster engine. After that, nodes ignore this setting.
   # With shared, hibernate-after and open-max have no effect.
   engine: ratis
