@@ -8,3 +8,5 @@ lint:
 breaking:
   # What breaks generated code, JSON or the wire.
   use: [PACKAGE]
+  # api.binpb has no go_package, and buf takes its addition for a change. Remove this line when you record the next release.
+  except: [FILE_SAME_GO_PACKAGE]
