@@ -25,6 +25,7 @@ import io.holdfast.node.monitor.MonitorServices;
 import io.holdfast.node.monitor.TopicFigures;
 import io.holdfast.node.placement.RecoverySteps;
 import io.holdfast.node.queue.QueueServices;
+import io.holdfast.node.records.RecordServices;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.MetadataRefresh;
@@ -53,6 +54,7 @@ final class NodeServices {
     private final QueueServices queueGroups;
     private final Router router;
     private final SubjectServices subjects;
+    private final RecordServices records;
     private final ProtocolPlugins protocols;
     private final RunningGateways gateways;
 
@@ -138,6 +140,7 @@ final class NodeServices {
         steps.started("metric history", new MonitorServices(node, backlogs));
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
+        records = steps.started("records", new RecordServices(node, log, operations::call));
         CoreServices core = new CoreServices(
                 node,
                 new GatewayContext(node, operations, router),
@@ -159,6 +162,7 @@ final class NodeServices {
         protocols.all().forEach(ProtocolPlugin::drain);
         router.drain();
         subjects.drain();
+        records.drain();
         queueGroups.drain();
         log.drain();
     }

@@ -9,7 +9,9 @@ import io.holdfast.record.KeyHash;
 import io.holdfast.v1.Partitioner;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * Maps keys to the partitions of a topic. The ranges of hashes are equal until a partition is split. With Kafka's partitioner they stay equal,
@@ -21,12 +23,12 @@ public final class TopicKeys {
     /** The partition of each range, by the first hash of the range; empty if all ranges are equal. */
     private final NavigableMap<Long, Integer> byFirst = new TreeMap<>();
 
-    private TopicKeys(TopicRow topic) {
-        partitions = topic.getAssignmentsCount();
+    private TopicKeys(TopicRow topic, int partitions, IntPredicate isSplitting) {
+        this.partitions = partitions;
         isKafkas = !hasRanges(topic);
         if (hasGrown(topic)) {
             for (int p = 0; p < partitions; p++) {
-                if (!isSplitting(topic.getAssignments(p))) {
+                if (!isSplitting.test(p)) {
                     byFirst.put(first(topic.getAssignments(p).getKeys()), p);
                 }
             }
@@ -34,7 +36,17 @@ public final class TopicKeys {
     }
 
     public static TopicKeys of(TopicRow topic) {
-        return new TopicKeys(topic);
+        return new TopicKeys(topic, topic.getAssignmentsCount(), p -> isSplitting(topic.getAssignments(p)));
+    }
+
+    /**
+     * The keys as they were when the topic had only its first partitions. They follow from the present ones, because a split never changes
+     * where a range begins.
+     *
+     * @param splitting the partitions that had no keys yet
+     */
+    public static TopicKeys earlier(TopicRow topic, int partitions, Set<Integer> splitting) {
+        return new TopicKeys(topic, partitions, splitting::contains);
     }
 
     /** The partition of a key, or of a message id. */

@@ -20,6 +20,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.ErrorReason;
@@ -269,6 +270,12 @@ public final class AppendValidator {
                 throw full;
             }
         }
+    }
+
+    /** Checks the size and the subject of a record before it joins a batch. The leader checks the batch again. */
+    public void checkRecord(TopicRow topic, Principal sender, LogRecord record) {
+        checkRecordSize(MetadataImage.group(topic, 0), sender, record.sizeInBytes());
+        SubjectRules.check(state.image(), topic, record);
     }
 
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */

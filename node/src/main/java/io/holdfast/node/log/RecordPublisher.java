@@ -80,7 +80,8 @@ public final class RecordPublisher {
                 node.executor());
     }
 
-    CompletableFuture<PublishResponse> publish(RequestContext context, PublishRequest request) {
+    /** The call Publish. It checks no permission on the topic, and may also throw its refusal. */
+    public CompletableFuture<PublishResponse> publish(RequestContext context, PublishRequest request) {
         if (request.getRecordsCount() == 0) {
             throw Refusal.invalid("send at least one record");
         }
@@ -161,7 +162,8 @@ public final class RecordPublisher {
         return retryIfKeysMoved(context, part, publishTo(context, group, part), deadlineNanos);
     }
 
-    private static byte @Nullable [] placingKey(Record record) {
+    /** What chooses the partition of a record; null if any partition can have it. */
+    public static byte @Nullable [] placingKey(Record record) {
         return PlacingKey.of(
                 record.hasKey() ? record.getKey().toByteArray() : null,
                 () -> RecordConversion.subject(record),

@@ -28,9 +28,7 @@ final class SubjectRules {
      */
     static void check(MetadataImage image, GroupId group, List<RecordBatch> parts) {
         TopicRow topic = image.topic(group.topicId());
-        if (topic == null
-                || topic.getConfig().getSubjectsCount() == 0
-                || topic.getName().equals(SubjectHomes.FALLBACK)) {
+        if (topic == null || !appliesTo(topic)) {
             return;
         }
         Set<Subject> checked = new HashSet<>();
@@ -42,6 +40,18 @@ final class SubjectRules {
                 }
             });
         }
+    }
+
+    /** The same for one record. */
+    static void check(MetadataImage image, TopicRow topic, LogRecord record) {
+        Subject subject = appliesTo(topic) ? subject(record) : null;
+        if (subject != null) {
+            checkListed(image, topic, subject);
+        }
+    }
+
+    private static boolean appliesTo(TopicRow topic) {
+        return topic.getConfig().getSubjectsCount() > 0 && !topic.getName().equals(SubjectHomes.FALLBACK);
     }
 
     private static @Nullable Subject subject(LogRecord record) {

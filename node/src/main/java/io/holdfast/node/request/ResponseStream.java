@@ -16,6 +16,11 @@ public interface ResponseStream<R> {
     /** Whether the client takes a message without much buffering. */
     boolean isReady();
 
+    /** The same for a message without records, for which the rate limits of the user do not count. */
+    default boolean hasRoom() {
+        return isReady();
+    }
+
     /** Sets what runs when the stream may have become ready. */
     void onReady(Runnable handler);
 

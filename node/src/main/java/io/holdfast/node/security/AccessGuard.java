@@ -14,6 +14,7 @@ import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.StreamOperation;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
 import io.holdfast.v1.SubjectServiceGrpc;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class AccessGuard {
     /** Streams whose requests change nothing. */
     private static final Set<MethodDescriptor<?, ?>> READING_STREAMS = Set.of(
             LogServiceGrpc.getReadStreamMethod(),
+            RecordServiceGrpc.getFollowMethod(),
             RouteServiceGrpc.getWatchRoutesMethod(),
             SubjectServiceGrpc.getSubscribeMethod());
 

@@ -27,7 +27,6 @@ import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.ExchangeServiceGrpc;
 import io.holdfast.v1.ExplainRecordRequest;
 import io.holdfast.v1.FollowSourceRequest;
-import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.MetricServiceGrpc;
 import io.holdfast.v1.MirrorServiceGrpc;
@@ -37,6 +36,7 @@ import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.ReadStreamRequest;
 import io.holdfast.v1.ReceiveRequest;
+import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.RecoveryServiceGrpc;
 import io.holdfast.v1.RestoreProgressRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
@@ -118,6 +118,14 @@ final class AccessTable {
                 LogServiceGrpc.getReadLastValuesMethod(),
                 topic(ACTION_CONSUME, one -> one.getPartition().getTopic()));
         put(LogServiceGrpc.getLookupOffsetsMethod(), refusesSingleItems());
+
+        put(RecordServiceGrpc.getProduceMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));
+        put(RecordServiceGrpc.getFollowMethod(), topic(ACTION_CONSUME, one -> one.getTopic()));
+        put(
+                RecordServiceGrpc.getConsumeMethod(),
+                one -> one.hasOpen()
+                        ? subscribing(one.getOpen().getGroup(), one.getOpen().getTopicsList())
+                        : List.of());
 
         put(SubjectServiceGrpc.getPublishMessagesMethod(), checkedByTheRouter());
         put(SubjectServiceGrpc.getSubscribeMethod(), checkedByTheRouter());
@@ -215,7 +223,7 @@ final class AccessTable {
 
         // GroupAccess adds the topics of commits, and those that depend on the state of a group.
         put(ConsumerGroupServiceGrpc.getCreateConsumerGroupMethod(), group(ACTION_CREATE, one -> one.getName()));
-        put(ConsumerGroupServiceGrpc.getHeartbeatMethod(), AccessTable::heartbeat);
+        put(ConsumerGroupServiceGrpc.getHeartbeatMethod(), one -> subscribing(one.getGroup(), one.getTopicsList()));
         put(ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), group(ACTION_CONSUME, one -> one.getGroup()));
         put(ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), group(ACTION_CONSUME, one -> one.getGroup()));
         put(ConsumerGroupServiceGrpc.getListConsumerGroupsMethod(), showsOnlyWhatTheCallerMaySee());
@@ -521,10 +529,10 @@ final class AccessTable {
         return List.copyOf(needs);
     }
 
-    private static List<Need> heartbeat(HeartbeatRequest heartbeat) {
+    private static List<Need> subscribing(String group, List<String> topics) {
         List<Need> needs = new ArrayList<>();
-        needs.add(Need.group(ACTION_CONSUME, heartbeat.getGroup()));
-        heartbeat.getTopicsList().forEach(topic -> needs.add(Need.topic(ACTION_CONSUME, topic)));
+        needs.add(Need.group(ACTION_CONSUME, group));
+        topics.forEach(topic -> needs.add(Need.topic(ACTION_CONSUME, topic)));
         return needs;
     }
 }

@@ -169,6 +169,11 @@ final class GuardedStream<Q, R> implements ResponseStream<R>, OpenCall {
     }
 
     @Override
+    public boolean hasRoom() {
+        return !hasEnded() && client.hasRoom();
+    }
+
+    @Override
     public boolean isReady() {
         return !hasEnded() && client.isReady();
     }

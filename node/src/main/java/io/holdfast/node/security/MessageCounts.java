@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.request.Operation;
 import io.holdfast.record.RecordBatch;
+import io.holdfast.v1.ConsumeResponse;
 import io.holdfast.v1.FindRecordsResponse;
+import io.holdfast.v1.FollowResponse;
 import io.holdfast.v1.PollResponse;
+import io.holdfast.v1.ProduceRequest;
 import io.holdfast.v1.PublishBatchesRequest;
 import io.holdfast.v1.PublishMessagesRequest;
 import io.holdfast.v1.PublishRequest;
@@ -46,6 +49,9 @@ final class MessageCounts {
         if (request instanceof PublishRequest records) {
             return records.getRecordsCount();
         }
+        if (request instanceof ProduceRequest records) {
+            return records.getProducer().isEmpty() ? 0 : records.getRecordsCount();
+        }
         if (request instanceof PublishMessagesRequest messages) {
             return messages.getRecordsCount();
         }
@@ -58,6 +64,12 @@ final class MessageCounts {
         }
         if (response instanceof ReadStreamResponse stream) {
             return delivered(stream.getResponse());
+        }
+        if (response instanceof FollowResponse followed) {
+            return followed.getRecordsCount();
+        }
+        if (response instanceof ConsumeResponse consumed) {
+            return consumed.getRecordsCount();
         }
         if (response instanceof FindRecordsResponse found) {
             return found.getRecordsCount();

@@ -6,13 +6,12 @@ import io.holdfast.v1.BackupCutServiceGrpc;
 import io.holdfast.v1.CopyBatchesRequest;
 import io.holdfast.v1.CopyScheduledRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
-import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.ListDeadLettersResponse;
 import io.holdfast.v1.ListRetainedResponse;
 import io.holdfast.v1.ListScheduledResponse;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PeekQueueGroupResponse;
-import io.holdfast.v1.PollResponse;
+import io.holdfast.v1.ProduceRequest;
 import io.holdfast.v1.PublishBatchesRequest;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishStreamRequest;
@@ -23,7 +22,7 @@ import io.holdfast.v1.ReadHeldResponse;
 import io.holdfast.v1.ReadLastValuesResponse;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamResponse;
-import io.holdfast.v1.ReceiveResponse;
+import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.RestoreBatchesRequest;
 import io.holdfast.v1.RestoreRetainedRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
@@ -40,6 +39,8 @@ final class RecordTraffic {
             LogServiceGrpc.getReadMethod(),
             BackupCutServiceGrpc.getReadHeldMethod(),
             LogServiceGrpc.getReadStreamMethod(),
+            RecordServiceGrpc.getFollowMethod(),
+            RecordServiceGrpc.getConsumeMethod(),
             LogServiceGrpc.getReadLastValuesMethod(),
             StreamServiceGrpc.getFindRecordsMethod(),
             SubjectServiceGrpc.getSubscribeMethod(),
@@ -64,6 +65,7 @@ final class RecordTraffic {
 
     static int publishedBytes(Object request) {
         boolean hasRecords = request instanceof PublishRequest
+                || request instanceof ProduceRequest
                 || request instanceof PublishStreamRequest
                 || request instanceof PublishBatchesRequest
                 || request instanceof PublishToExchangeRequest
@@ -85,25 +87,11 @@ final class RecordTraffic {
     }
 
     private static boolean hasRecords(Object response) {
-        if (response instanceof ReadResponse read) {
-            return read.getRecordsCount() > 0 || !read.getBatches().isEmpty();
-        }
-        if (response instanceof ReadLastValuesResponse page) {
-            return page.getRecordsCount() > 0;
-        }
-        if (response instanceof FindRecordsResponse found) {
-            return found.getRecordsCount() > 0;
-        }
-        if (response instanceof PollResponse poll) {
-            return poll.getDeliveriesCount() > 0;
-        }
-        if (response instanceof ReadStreamResponse stream) {
-            return hasRecords(stream.getResponse());
-        }
-        if (response instanceof ReceiveResponse stream) {
-            return hasRecords(stream.getPoll());
-        }
-        return response instanceof PeekQueueGroupResponse
+        return (response instanceof ReadResponse read && !read.getBatches().isEmpty())
+                || (response instanceof ReadStreamResponse stream && hasRecords(stream.getResponse()))
+                || MessageCounts.delivered(response) > 0
+                || (response instanceof ReadLastValuesResponse page && page.getRecordsCount() > 0)
+                || response instanceof PeekQueueGroupResponse
                 || response instanceof ReadHeldResponse
                 || response instanceof ListDeadLettersResponse
                 || response instanceof ListRetainedResponse

@@ -152,6 +152,11 @@ final class ThrottledStream<Q, R> implements ResponseStream<R> {
     }
 
     @Override
+    public boolean hasRoom() {
+        return client.hasRoom();
+    }
+
+    @Override
     public boolean isReady() {
         UserThrottle user = consumes || !asksForEach ? throttle.get() : null;
         long wait = user == null ? 0 : user.waitNanos(consumes, clock.getAsLong());

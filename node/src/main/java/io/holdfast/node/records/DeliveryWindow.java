@@ -1,0 +1,141 @@
+package io.holdfast.node.records;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.ConnectionMemory;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The records that a member has got but not acknowledged, and how many more it may get. Unless the client has chosen a size, the window is
+ * what it has acknowledged in the last one or two seconds. So it doubles with each round trip until the client is the limit. One thread at
+ * a time.
+ */
+final class DeliveryWindow {
+    static final int RECORDS_MAX = 10_000;
+
+    private static final long BYTES_MAX = 8 << 20;
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int RESPONSE_HEAP_BYTES = 80;
+
+    private final int chosenSize;
+    private final ConnectionMemory.Account memory;
+    private final LongSupplier clock;
+    private final Deque<Sent> open = new ArrayDeque<>();
+    private long sent;
+    private long processed;
+    private long openBytes;
+    private long progressNanos;
+    private long period;
+    private long inThisPeriod;
+    private long inLastPeriod;
+
+    /** The records of one response. The stream had {@code before} records before them. */
+    private static final class Sent {
+        final long before;
+        final long[] offsets;
+        final int bytes;
+        final LongConsumer onProcessed;
+
+        Sent(long before, long[] offsets, int bytes, LongConsumer onProcessed) {
+            this.before = before;
+            this.offsets = offsets;
+            this.bytes = bytes;
+            this.onProcessed = onProcessed;
+        }
+
+        int heapBytes() {
+            return RESPONSE_HEAP_BYTES + Long.BYTES * offsets.length;
+        }
+    }
+
+    /**
+     * @param chosenSize 0 for none
+     * @param clock as {@link System#nanoTime}
+     */
+    DeliveryWindow(int chosenSize, ConnectionMemory.Account memory, LongSupplier clock) {
+        if (chosenSize > RECORDS_MAX) {
+            throw Refusal.invalid("choose window_records of at most " + RECORDS_MAX);
+        }
+        this.chosenSize = chosenSize;
+        this.memory = memory;
+        this.clock = clock;
+    }
+
+    /** How many records may be sent now. */
+    int room() {
+        if (chosenSize > 0) {
+            return (int) (chosenSize - (sent - processed));
+        }
+        advancePeriod();
+        long size = Math.min(RECORDS_MAX, 1 + inThisPeriod + inLastPeriod);
+        long free = size - (sent - processed);
+        // Otherwise each small acknowledgement would cause a small read.
+        return free < (size + 3) / 4 || openBytes >= BYTES_MAX ? 0 : (int) free;
+    }
+
+    private void advancePeriod() {
+        long now = Math.floorDiv(clock.getAsLong(), PERIOD_NANOS);
+        if (now != period) {
+            inLastPeriod = now == period + 1 ? inThisPeriod : 0;
+            inThisPeriod = 0;
+            period = now;
+        }
+    }
+
+    /**
+     * Counts the records of a response.
+     *
+     * @param onProcessed gets the offset after the last acknowledged one of them
+     * @throws Refusal if the connection has no memory for them
+     */
+    void add(long[] offsets, int bytes, LongConsumer onProcessed) {
+        Sent response = new Sent(sent, offsets, bytes, onProcessed);
+        memory.take(response.heapBytes());
+        if (open.isEmpty()) {
+            progressNanos = clock.getAsLong();
+        }
+        open.add(response);
+        sent += offsets.length;
+        openBytes += bytes;
+    }
+
+    /** Acknowledges the first so many records of the stream. */
+    void acknowledge(long count) {
+        if (count > sent) {
+            throw Refusal.invalid("acknowledge at most " + sent + " records: the count begins at 0 in each stream");
+        }
+        if (count <= processed) {
+            return;
+        }
+        advancePeriod();
+        inThisPeriod += count - processed;
+        progressNanos = clock.getAsLong();
+        while (processed < count) {
+            Sent first = open.element();
+            int done = (int) Math.min(first.offsets.length, count - first.before);
+            processed = first.before + done;
+            first.onProcessed.accept(first.offsets[done - 1] + 1);
+            if (done == first.offsets.length) {
+                openBytes -= first.bytes;
+                memory.release(open.remove().heapBytes());
+            }
+        }
+    }
+
+    long processed() {
+        return processed;
+    }
+
+    /** For how long the client has had records, and has acknowledged none. */
+    Duration stalled() {
+        return open.isEmpty() ? Duration.ZERO : Duration.ofNanos(clock.getAsLong() - progressNanos);
+    }
+
+    void close() {
+        memory.release(open.stream().mapToLong(Sent::heapBytes).sum());
+    }
+}
