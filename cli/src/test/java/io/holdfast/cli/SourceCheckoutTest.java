@@ -33,9 +33,11 @@ class SourceCheckoutTest {
                 echo '[INFO] Building Holdfast cli 1.0 [1/1]'
                 grep broken cli/src/main/Source && exit 1
                 cp cli/src/main/Source "$lib/cli.jar"
+                case "$*" in *"-pl chaos-tests"*) touch "$lib/chaos.jar" ;; esac
                 """);
         program("java/bin/java", """
                 if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"' >&2; exit; fi
+                case "$*" in *"Main chaos"*) echo "$*" ;; esac
                 cat "${HOME_OF_TEST}"/target/launcher/cli/cli.jar
                 """);
     }
@@ -49,8 +51,12 @@ class SourceCheckoutTest {
 
     /** Returns what the command prints, errors included. */
     private String run() throws Exception {
+        return run("topic");
+    }
+
+    private String run(String name) throws Exception {
         ProcessBuilder command =
-                new ProcessBuilder("sh", home.resolve("holdfast").toString(), "topic", "list");
+                new ProcessBuilder("sh", home.resolve("holdfast").toString(), name, "list");
         command.environment().put("JAVA_HOME", home.resolve("java").toString());
         command.environment().put("HOME_OF_TEST", home.toString());
         Process process = command.redirectErrorStream(true).start();
@@ -65,6 +71,26 @@ class SourceCheckoutTest {
     @Test
     void shouldBuildOnce() throws Exception {
         assertThat(run()).contains("building").contains("[1/1] cli").endsWith("first");
+        assertThat(run()).isEqualTo("first");
+    }
+
+    @Test
+    void shouldAddTheFaultTestsToTheBuildThatExists() throws Exception {
+        run();
+        Path compiled = Files.createDirectories(home.resolve("proto/target/launcher"));
+        Files.createDirectories(home.resolve("proto/src"));
+        Path jars = home.resolve("target/launcher");
+
+        assertThat(run("chaos"))
+                .containsOnlyOnce("building")
+                .contains("-cp " + jars.resolve("cli/cli.jar") + ":" + jars.resolve("chaos-tests/chaos.jar") + " ");
+        assertThat(compiled).exists();
+        assertThat(run("chaos")).doesNotContain("building");
+    }
+
+    @Test
+    void shouldNotBuildAgainAfterTheFaultTests() throws Exception {
+        run("chaos");
         assertThat(run()).isEqualTo("first");
     }
 
