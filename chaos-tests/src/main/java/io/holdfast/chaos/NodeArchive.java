@@ -61,7 +61,7 @@ public final class NodeArchive {
     }
 
     /** The jars, or the whole class path if the modules are folders, as in an IDE. */
-    static String nodeClassPath() {
+    public static String nodeClassPath() {
         return jars().contains("holdfast-cli") ? jars() : classPath();
     }
 

@@ -28,7 +28,7 @@ class ChaosIT {
         Path out = Files.createTempDirectory("holdfast-test-");
         List<String> command =
                 new ArrayList<>(List.of("chaos", "run", "--minutes", MINUTES, "--seed", Long.toString(SEED)));
-        command.addAll(List.of("--out", out.toString()));
+        command.addAll(List.of("--workloads", "all", "--out", out.toString()));
         switch (WHICH) {
             case "smoke" -> command.add("--smoke");
             case "all" -> {}

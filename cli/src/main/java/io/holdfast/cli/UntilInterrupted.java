@@ -4,17 +4,21 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Gives a command some seconds to finish after Ctrl-C. The command calls {@link #close} when it is done. */
-final class UntilInterrupted implements AutoCloseable {
+public final class UntilInterrupted implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 5;
 
     private final CountDownLatch done = new CountDownLatch(1);
     private volatile boolean wanted;
 
     UntilInterrupted() {
+        this(PATIENCE_SECONDS);
+    }
+
+    public UntilInterrupted(long patienceSeconds) {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             wanted = true;
             try {
-                done.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                done.await(patienceSeconds, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -22,7 +26,7 @@ final class UntilInterrupted implements AutoCloseable {
     }
 
     /** Whether the process should end. */
-    boolean isWanted() {
+    public boolean isWanted() {
         return wanted;
     }
 

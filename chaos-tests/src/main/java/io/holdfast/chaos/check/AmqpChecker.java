@@ -85,6 +85,11 @@ public final class AmqpChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         for (Copy copy : received) {
             Batch batch = batches.get(copy.value());

@@ -17,6 +17,9 @@ public interface Checker {
     /** Called at the place of a rollback in the history. */
     default void rollBack(Rollback rollback) {}
 
+    /** For a history that was cut short: the counts, and the anomalies that were found without the final reads. */
+    Verdict soFar();
+
     /** Called once, after the last event. */
     Verdict finish();
 }

@@ -5,7 +5,6 @@ import io.holdfast.chaos.history.HistoryReader;
 import io.holdfast.chaos.history.Rollback;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,15 @@ public final class Checkers {
      * @throws IOException if the file cannot be read, is not a history, or has operations that no checker knows
      */
     public static List<Verdict> check(Path history) throws IOException {
+        return read(history).stream().map(Checker::finish).toList();
+    }
+
+    /** The same for a history that was cut short. See {@link Checker#soFar}. */
+    public static List<Verdict> checkSoFar(Path history) throws IOException {
+        return read(history).stream().map(Checker::soFar).toList();
+    }
+
+    private static List<Checker> read(Path history) throws IOException {
         List<Checker> all = List.of(
                 new SendPollChecker(),
                 new QueueChecker(),
@@ -45,13 +53,7 @@ public final class Checkers {
         if (!unknown.isEmpty()) {
             throw new IOException(history + " has operations that no checker knows: " + unknown.keySet());
         }
-        List<Verdict> verdicts = new ArrayList<>();
-        for (Checker checker : all) {
-            if (used.containsKey(checker)) {
-                verdicts.add(checker.finish());
-            }
-        }
-        return verdicts;
+        return all.stream().filter(used::containsKey).toList();
     }
 
     private static void show(

@@ -119,6 +119,11 @@ public final class ConsumerGroupChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         partitions.forEach((number, partition) -> {
             String name = "partition " + number;

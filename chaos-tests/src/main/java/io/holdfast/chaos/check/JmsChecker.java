@@ -76,6 +76,11 @@ public final class JmsChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         if (!byValue.isEmpty() && !isRead) {
             findings.add("unread", byValue.size() + " values");

@@ -153,6 +153,11 @@ public final class ListAppendChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         keys.forEach((name, key) -> {
             long earliest = Long.MAX_VALUE;

@@ -79,6 +79,11 @@ public final class MatrixChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         for (String consumer : plan.consumers().keySet()) {
             for (long value : ledger.missing(consumer)) {

@@ -140,6 +140,11 @@ public final class MqttChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         for (String subscription : ended) {
             acknowledged.stream()

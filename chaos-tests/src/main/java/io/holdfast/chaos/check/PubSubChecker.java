@@ -103,6 +103,11 @@ public final class PubSubChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         for (String subscription : ended) {
             confirmed.stream()

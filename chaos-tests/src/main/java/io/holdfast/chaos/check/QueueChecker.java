@@ -220,6 +220,11 @@ public final class QueueChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         elements.forEach((value, element) -> {
             int newLetters = element.dead - (element.mayHaveOldLetter ? 1 : 0);

@@ -65,6 +65,11 @@ public final class RegisterChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         events.forEach((key, ofKey) -> new Register(key).judge(ofKey));
         return findings.verdict(name());

@@ -85,6 +85,11 @@ public final class ScheduleChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         fates.forEach((value, fate) -> {
             if (fate.came > 1) {

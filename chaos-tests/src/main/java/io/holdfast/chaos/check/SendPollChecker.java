@@ -229,6 +229,11 @@ public final class SendPollChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         for (Skip skip : skips) {
             Key key = key(skip.key);

@@ -97,6 +97,11 @@ public final class SubjectChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         messages.forEach((value, message) -> {
             if (message.received > 0 && message.published == Type.FAIL) {

@@ -111,6 +111,11 @@ public final class TableChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         keys.forEach((key, values) -> values.forEach((value, fate) -> {
             if (fate.failed && fate.seen) {

@@ -157,6 +157,11 @@ public final class TransactionChecker implements Checker {
     }
 
     @Override
+    public Verdict soFar() {
+        return findings.verdict(name());
+    }
+
+    @Override
     public Verdict finish() {
         Set<Long> undone = new HashSet<>(atRisk);
         finals.values().forEach(undone::removeAll);

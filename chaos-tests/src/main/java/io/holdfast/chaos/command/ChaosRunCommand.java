@@ -5,15 +5,21 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.environment.ContainerEnvironment;
 import io.holdfast.chaos.environment.Sandbox;
+import io.holdfast.chaos.report.Report;
+import io.holdfast.chaos.scenario.Outcome;
+import io.holdfast.chaos.scenario.RunState;
 import io.holdfast.chaos.scenario.Scenario;
 import io.holdfast.chaos.scenario.Scenarios;
+import io.holdfast.chaos.scenario.Workloads;
 import io.holdfast.chaos.workload.Workload;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.UntilInterrupted;
 import io.holdfast.cli.local.LocalCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -34,15 +40,20 @@ import picocli.CommandLine.Spec;
         name = "run",
         description = {
             "Runs scenarios, each on a new cluster, and writes a report for each.",
+            "Shows faults and counts on standard error. An interrupted run reports what it has seen.",
             "Exit code 1 if a scenario failed, or had too few faults or operations to judge it."
         })
 final class ChaosRunCommand implements Callable<Integer> {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double MILLIS_PER_MINUTE = 60_000;
     private static final int SMOKE_REST_MS = 600;
+    private static final int SHORT_REST_MS = 200;
+    private static final int REPORT_PATIENCE_SECONDS = 60;
 
     /** Two processors then have time left for a node that copies its replicas. */
     private static final int USAGE_REST_MS = 2_000;
+
+    private final ResultTable table = new ResultTable();
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -56,6 +67,13 @@ final class ChaosRunCommand implements Callable<Integer> {
 
     @Option(names = "--smoke", description = "Run only the scenarios that CI runs, with few requests per second.")
     boolean smoke;
+
+    @Option(
+            names = "--workloads",
+            paramLabel = "WHICH",
+            description = "grpc: a short run with a light load of gRPC clients. all: the clients of all protocols."
+                    + " Default: grpc with --scenario, unless --minutes or --smoke is given; otherwise all.")
+    Workloads.@Nullable Choice workloads;
 
     @Option(
             names = "--minutes",
@@ -127,27 +145,66 @@ final class ChaosRunCommand implements Callable<Integer> {
                     "Namespaces and containers are not available. Nodes run as processes, and scenarios that need more"
                             + " are skipped.");
         }
-        List<String> archive = NodeArchive.options();
-        Output.line(String.format(
-                Locale.ROOT,
-                "%-20s %-8s %8s %7s %8s %9s  %s",
-                "scenario",
-                "",
-                "seconds",
-                "faults",
-                "ok",
-                "gap",
-                "report"));
-        boolean allPassed = true;
-        for (Scenario scenario : scenarios) {
-            Path own = folder.toAbsolutePath().resolve(scenario.name());
-            if (Files.exists(own)) {
-                throw new IOException("choose another --out: " + own + " exists");
+        try (UntilInterrupted interrupt = new UntilInterrupted(REPORT_PATIENCE_SECONDS)) {
+            List<String> archive = archive();
+            boolean allPassed = true;
+            for (Scenario scenario : scenarios) {
+                Path own = folder.toAbsolutePath().resolve(scenario.name());
+                if (Files.exists(own)) {
+                    throw new IOException("choose another --out: " + own + " exists");
+                }
+                Files.createDirectory(own);
+                long ownSeed = seed == null ? ThreadLocalRandom.current().nextLong(1 << 30) : seed;
+                int exit = Sandbox.run(sandbox, child(scenario, own, ownSeed, imageUsed, archive), interrupt::isWanted);
+                try {
+                    allPassed &= show(scenario, own, ownSeed, exit, interrupt.isWanted());
+                } finally {
+                    if (exit != 0 && sandbox.isEmpty()) {
+                        removeNodes(own.resolve("nodes"), imageUsed);
+                    }
+                }
+                if (interrupt.isWanted()) {
+                    return 1;
+                }
             }
-            int exit = Sandbox.run(sandbox, child(scenario, own, imageUsed, archive));
-            allPassed &= show(scenario, own, exit);
+            return allPassed ? 0 : 1;
         }
-        return allPassed ? 0 : 1;
+    }
+
+    Workloads.Choice choice() {
+        if (workloads != null) {
+            return workloads;
+        }
+        boolean isFull =
+                names.isEmpty() || smoke || spec.commandLine().getParseResult().hasMatchedOption("--minutes");
+        return isFull ? Workloads.Choice.ALL : Workloads.Choice.GRPC;
+    }
+
+    private Duration length() {
+        return Duration.ofMillis((long) (minutes * MILLIS_PER_MINUTE));
+    }
+
+    /** A short run starts too few nodes to gain from a new archive of classes. It uses the launcher's, if there is one. */
+    private List<String> archive() throws IOException {
+        if (choice() == Workloads.Choice.GRPC) {
+            Output.error(
+                    "A short run with the gRPC workloads. --workloads all adds the clients of the other protocols.");
+            return List.of();
+        }
+        Output.error("A full run with all workloads. Preparing an archive of classes, with which nodes start sooner.");
+        return NodeArchive.options();
+    }
+
+    /** For containers, and for a node that has started just before the process of the scenario died. */
+    private static void removeNodes(Path nodes, String imageUsed) throws IOException {
+        if (!imageUsed.isEmpty()) {
+            ContainerEnvironment.removeLeftovers(nodes);
+            return;
+        }
+        LocalCluster cluster = LocalCluster.find(nodes);
+        if (cluster != null) {
+            cluster.kill();
+        }
     }
 
     /** The image for containers; empty if the nodes do not run in containers. */
@@ -176,7 +233,7 @@ final class ChaosRunCommand implements Callable<Integer> {
         return chosen;
     }
 
-    private List<String> child(Scenario scenario, Path own, String imageUsed, List<String> archive) {
+    private List<String> child(Scenario scenario, Path own, long ownSeed, String imageUsed, List<String> archive) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -188,53 +245,44 @@ final class ChaosRunCommand implements Callable<Integer> {
         if (smoke || scenario.measuresUsage()) {
             command.add(
                     "-D" + Workload.REST_PROPERTY + "=" + (scenario.measuresUsage() ? USAGE_REST_MS : SMOKE_REST_MS));
+        } else if (choice() == Workloads.Choice.GRPC && scenario.more().own().isEmpty()) {
+            // A scenario with workloads of its own depends on their rate.
+            command.add("-D" + Workload.REST_PROPERTY + "=" + SHORT_REST_MS);
         }
         command.addAll(List.of("-cp", NodeArchive.classPath(), OneScenario.class.getName()));
         command.addAll(List.of(
                 scenario.name(),
                 own.toString(),
-                Long.toString(seed == null ? ThreadLocalRandom.current().nextLong(1 << 30) : seed),
-                Long.toString((long) (minutes * MILLIS_PER_MINUTE)),
-                imageUsed));
+                Long.toString(ownSeed),
+                Long.toString(length().toMillis()),
+                imageUsed,
+                choice().name()));
         command.addAll(archive);
         return command;
     }
 
     /** Prints a line about a run; returns whether it counts as passed. */
-    private boolean show(Scenario scenario, Path own, int exit) throws IOException {
+    private boolean show(Scenario scenario, Path own, long ownSeed, int exit, boolean isInterrupted)
+            throws IOException {
         if (exit == OneScenario.EXIT_LEFT_OUT) {
-            Output.line(String.format(
-                    Locale.ROOT,
-                    "%-20s %-8s %s",
-                    scenario.name(),
-                    "skipped",
-                    Files.readString(own.resolve("left-out"))));
+            table.skipped(scenario, Files.readString(own.resolve("left-out")));
             return true;
         }
         Path file = own.resolve("outcome.json");
         if (!Files.exists(file)) {
-            Output.line(String.format(
-                    Locale.ROOT, "%-20s %-8s %s", scenario.name(), "BROKEN", "exit code " + exit + ": see " + own));
-            if (Files.exists(own.resolve("broken"))) {
-                Files.readAllLines(own.resolve("broken")).forEach(line -> Output.line("    " + line));
+            String reason = isInterrupted ? "the run was interrupted" : "the run ended with exit code " + exit;
+            Outcome seen = RunState.unfinished(scenario, ownSeed, own, reason);
+            Path report = Report.write(seen, choice(), length());
+            if (isInterrupted) {
+                table.stopped(seen, report);
+            } else {
+                table.broken(seen, report, exit);
             }
             return false;
         }
-        JsonNode outcome = JSON.readTree(file.toFile());
-        boolean passed = outcome.get("passed").asBoolean();
-        Output.line(String.format(
-                Locale.ROOT,
-                "%-20s %-8s %8.0f %7d %8d %7.1f s  %s",
-                scenario.name(),
-                passed ? "passed" : "FAILED",
-                outcome.get("seconds").asDouble(),
-                outcome.get("faults").asInt(),
-                outcome.get("ok").asLong(),
-                outcome.get("longestGapSeconds").asDouble(),
-                own.resolve("report.html")));
-        outcome.get("problems").forEach(problem -> Output.line("    " + problem.asText()));
-        outcome.get("anomalies").forEach(anomaly -> Output.line("    " + anomaly.asText()));
-        outcome.get("tables").forEach(line -> Output.line("    " + line.asText()));
+        JsonNode summary = JSON.readTree(file.toFile());
+        table.finished(scenario, summary, own.resolve("report.html"));
+        boolean passed = summary.get("passed").asBoolean();
         if (passed && !keep) {
             deleteData(own.resolve("nodes"));
             LocalCluster.deleteTree(own.resolve("backup"));

@@ -11,7 +11,10 @@ import io.holdfast.chaos.scenario.Outcome;
 import io.holdfast.chaos.scenario.Runner;
 import io.holdfast.chaos.scenario.Scenario;
 import io.holdfast.chaos.scenario.Scenarios;
+import io.holdfast.chaos.scenario.Workloads;
+import io.holdfast.cli.Output;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,13 +26,13 @@ import java.util.Map;
 
 /**
  * The process in which one scenario runs. Arguments: name, folder, seed, milliseconds, image of the nodes or "" for
- * processes, and further options for the nodes' JVMs. Writes {@code outcome.json} and {@code report.html} into the folder,
- * or {@code broken} with the reason why it has no outcome.
+ * processes, choice of workloads, and further options for the nodes' JVMs. Writes {@code outcome.json} and {@code report.html}
+ * into the folder, or {@code broken} with the reason why it has no outcome.
  */
 final class OneScenario {
     static final int EXIT_LEFT_OUT = 4;
 
-    private static final int FIXED_ARGUMENTS = 5;
+    private static final int FIXED_ARGUMENTS = 6;
 
     private OneScenario() {}
 
@@ -38,14 +41,19 @@ final class OneScenario {
         Path folder = Path.of(args[1]);
         List<String> jvm = new ArrayList<>(scenario.measuresUsage() ? List.of() : NodeArchive.SHORT_RUN);
         jvm.addAll(Arrays.asList(args).subList(FIXED_ARGUMENTS, args.length));
-        Runner runner = new Runner(
-                (where, what) -> layOut(where, what, args[4], jvm),
-                Long.parseLong(args[2]),
-                Duration.ofMillis(Long.parseLong(args[3])));
+        Duration length = Duration.ofMillis(Long.parseLong(args[3]));
+        Workloads.Choice choice = Workloads.Choice.valueOf(args[5]);
+        Runner runner =
+                new Runner((where, what) -> layOut(where, what, args[4], jvm), Long.parseLong(args[2]), length, choice);
+        Thread watcher = new Thread(() -> endWithCommand(folder, args[4]), "command");
+        watcher.setDaemon(true);
+        watcher.start();
         try {
             Outcome outcome = runner.run(scenario, folder);
-            Report.write(outcome);
-            new ObjectMapper().writeValue(folder.resolve("outcome.json").toFile(), summary(outcome));
+            Report.write(outcome, choice, length);
+            Path whole =
+                    Files.write(folder.resolve("outcome.new"), new ObjectMapper().writeValueAsBytes(summary(outcome)));
+            Files.move(whole, folder.resolve("outcome.json"));
             System.exit(outcome.isPassed() ? 0 : 1);
         } catch (UnsupportedOperationException e) {
             Files.createDirectories(folder);
@@ -58,6 +66,20 @@ final class OneScenario {
         }
     }
 
+    /** Leaves no node behind if the command that has started this process is killed. */
+    private static void endWithCommand(Path folder, String image) {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+            if (!image.isEmpty()) {
+                ContainerEnvironment.removeLeftovers(folder.resolve("nodes"));
+            }
+        } catch (IOException e) {
+            Output.error("holdfast: containers may be left: " + e.getMessage());
+        }
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().halt(1);
+    }
+
     private static Environment layOut(Path folder, Scenario scenario, String image, List<String> jvm)
             throws IOException {
         if (!image.isEmpty()) {
@@ -67,7 +89,12 @@ final class OneScenario {
             return ContainerEnvironment.layOut(folder, scenario.nodes(), scenario.yaml(), image);
         }
         ProcessEnvironment processes = ProcessEnvironment.layOut(
-                folder, scenario.nodes(), scenario.yaml(), jvm, NodeArchive.jars(), scenario.smallDiskMebibytes());
+                folder,
+                scenario.nodes(),
+                scenario.yaml(),
+                jvm,
+                NodeArchive.nodeClassPath(),
+                scenario.smallDiskMebibytes());
         return scenario.isSecured() ? processes.secured() : processes;
     }
 
@@ -82,11 +109,7 @@ final class OneScenario {
         summary.put("faults", outcome.faults().size());
         summary.put("longestGapSeconds", outcome.longestGapSeconds());
         summary.put("problems", outcome.problems());
-        List<String> anomalies = new ArrayList<>();
-        outcome.verdicts()
-                .forEach((history, verdicts) -> verdicts.forEach(
-                        verdict -> verdict.examples().forEach(example -> anomalies.add(history + ": " + example))));
-        summary.put("anomalies", anomalies);
+        summary.put("anomalies", outcome.anomalies());
         summary.put("tables", outcome.tables());
         return summary;
     }

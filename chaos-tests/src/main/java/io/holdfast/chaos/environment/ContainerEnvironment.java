@@ -45,24 +45,40 @@ public final class ContainerEnvironment implements Environment {
     private static final long LOOK_MS = 50;
     private static final String CONFIG = "/etc/holdfast/holdfast.yaml";
     private static final String ENGINE_VARIABLE = "HOLDFAST_PARTITIONS_ENGINE";
+    private static final String FOLDER_LABEL = "io.holdfast.chaos.folder";
 
     private final Path folder;
     private final String image;
     private final List<String> extraYaml;
     private final DockerClient docker = DockerClientFactory.lazyClient();
     private final Map<Integer, String> initialNodesOf = new HashMap<>();
-    private final ContainerNetwork network = new ContainerNetwork(docker, this::pid);
+    private final ContainerNetwork network;
     private final TreeMap<Integer, GenericContainer<?>> containers = new TreeMap<>();
 
     private ContainerEnvironment(Path folder, String image, List<String> extraYaml) {
         this.folder = folder;
         this.image = image;
         this.extraYaml = extraYaml;
+        network = new ContainerNetwork(docker, this::pid, Map.of(FOLDER_LABEL, folder.toString()));
     }
 
     /** Whether a container engine answers and has the image. */
     public static boolean isPossible(String image) {
         return Commands.works("docker", "image", "inspect", image);
+    }
+
+    /** Removes the containers and the network of an environment that was not closed. */
+    public static void removeLeftovers(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return;
+        }
+        String own = "label=" + FOLDER_LABEL + "=" + folder.toRealPath();
+        for (String id : Commands.run("docker", "ps", "--all", "--quiet", "--filter", own)
+                .lines()
+                .toList()) {
+            Commands.run("docker", "rm", "--force", id);
+        }
+        Commands.run("docker", "network", "prune", "--force", "--filter", own);
     }
 
     /** Prepares the nodes without starting them. */
@@ -114,6 +130,7 @@ public final class ContainerEnvironment implements Environment {
         GenericContainer<?> container = new GenericContainer<>(DockerImageName.parse(image))
                 .withImagePullPolicy(name -> false)
                 .withNetwork(network.network())
+                .withLabel(FOLDER_LABEL, folder.toString())
                 .withFileSystemBind(own.resolve("holdfast.yaml").toString(), CONFIG, BindMode.READ_ONLY)
                 .withFileSystemBind(dataDirectory(node).toString(), "/data", BindMode.READ_WRITE)
                 .withCreateContainerCmdModifier(create -> create.withIpv4Address(network.host(node)))

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.testcontainers.containers.Network;
@@ -32,12 +33,12 @@ final class ContainerNetwork implements AutoCloseable {
     private final Network network;
     private final Set<List<Integer>> cuts = new HashSet<>();
 
-    ContainerNetwork(DockerClient docker, Processes processes) {
+    ContainerNetwork(DockerClient docker, Processes processes, Map<String, String> labels) {
         this.processes = processes;
         subnet = freeSubnet(docker);
         network = Network.builder()
-                .createNetworkCmdModifier(
-                        create -> create.withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(subnet + "0/24"))))
+                .createNetworkCmdModifier(create -> create.withLabels(labels)
+                        .withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(subnet + "0/24"))))
                 .build();
     }
 

@@ -2,8 +2,13 @@ package io.holdfast.chaos.environment;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Separate namespaces for a run: network, mounts and process ids. The run cannot change the machine, and all its processes end with the
@@ -11,6 +16,8 @@ import java.util.Map;
  */
 public final class Sandbox {
     private static final String INSIDE = "CHAOS_SANDBOX";
+    private static final long LOOK_MS = 1_000;
+    private static final long DEATH_SECONDS = 5;
     private static final List<String> OF_ROOT =
             List.of("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc");
 
@@ -42,26 +49,41 @@ public final class Sandbox {
     }
 
     /**
-     * Runs a command in a new sandbox, or without one if {@code sandbox} is empty. It uses the terminal of this process. Returns the exit
-     * code.
+     * Runs a command in a new sandbox, or without one if {@code sandbox} is empty, until it ends or should stop. Then kills all its
+     * processes. The command uses the output of this process, and its input ends when this process dies. Returns the exit code.
      */
-    public static int run(List<String> sandbox, List<String> command) throws IOException {
+    public static int run(List<String> sandbox, List<String> command, BooleanSupplier shouldStop) throws IOException {
         List<String> all = new ArrayList<>(sandbox);
         all.addAll(command);
-        ProcessBuilder builder = new ProcessBuilder(all).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(all).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
         if (!sandbox.isEmpty()) {
             builder.environment().put(INSIDE, "1");
         }
         builder.environment().putAll(CONTAINERS_WITHOUT_HELPERS);
         Process process = builder.start();
-        Thread killer = new Thread(process::destroyForcibly, "sandbox-end");
-        Runtime.getRuntime().addShutdownHook(killer);
+        // The children of a process cannot be found after its death.
+        Set<ProcessHandle> children = new LinkedHashSet<>();
         try {
-            return process.waitFor();
+            do {
+                children.removeIf(child -> !child.isAlive());
+                process.descendants().forEach(children::add);
+            } while (!shouldStop.getAsBoolean() && !process.waitFor(LOOK_MS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
-            process.destroyForcibly();
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
+        } finally {
+            process.destroyForcibly();
+            kill(children);
         }
+        return process.onExit().join().exitValue();
+    }
+
+    /** The wait has a limit, because a dead orphan counts as alive until the first process of the machine reaps it. */
+    private static void kill(Set<ProcessHandle> processes) {
+        processes.forEach(ProcessHandle::destroyForcibly);
+        processes.stream()
+                .map(process -> process.onExit().completeOnTimeout(process, DEATH_SECONDS, TimeUnit.SECONDS))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 }

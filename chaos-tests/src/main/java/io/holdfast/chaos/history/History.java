@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.history.Event.Type;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,21 @@ public final class History implements AutoCloseable {
         this.began = beganNanos;
         out = Files.newBufferedWriter(file);
         json = JSON.createGenerator(out).setRootValueSeparator(null);
+    }
+
+    /** Removes the incomplete last line that a killed writer has left. */
+    public static void dropIncompleteLine(Path file) throws IOException {
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            long length = bytes.length();
+            while (length > 0) {
+                bytes.seek(length - 1);
+                if (bytes.read() == '\n') {
+                    break;
+                }
+                length--;
+            }
+            bytes.setLength(length);
+        }
     }
 
     public Path file() {

@@ -5,9 +5,11 @@ import static com.google.common.html.HtmlEscapers.htmlEscaper;
 import io.holdfast.chaos.check.Verdict;
 import io.holdfast.chaos.scenario.Outcome;
 import io.holdfast.chaos.scenario.Run.Fault;
+import io.holdfast.chaos.scenario.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -37,13 +39,19 @@ public final class Report {
         this.outcome = outcome;
     }
 
-    /** Writes {@code report.html} into the run's folder. */
-    public static Path write(Outcome outcome) throws IOException {
+    /**
+     * Writes {@code report.html} into the run's folder.
+     *
+     * @param length of the time for faults
+     */
+    public static Path write(Outcome outcome, Workloads.Choice choice, Duration length) throws IOException {
         Report report = new Report(outcome);
-        report.head();
+        report.head(choice, length);
         report.verdicts();
         report.timeline();
-        report.plots();
+        if (outcome.isFinished()) {
+            report.plots();
+        }
         report.files();
         Path file = outcome.folder().resolve("report.html");
         Files.writeString(file, report.page.append("</body></html>\n"));
@@ -54,7 +62,12 @@ public final class Report {
         return htmlEscaper().escape(String.valueOf(text));
     }
 
-    private void head() {
+    private void head(Workloads.Choice choice, Duration length) {
+        String failure = outcome.isFinished() ? "failed" : "not finished";
+        String gap = outcome.isFinished()
+                ? String.format(
+                        Locale.ROOT, ", longest time without an acknowledgement %.1f s", outcome.longestGapSeconds())
+                : "";
         String name = escape(outcome.scenario().name());
         page.append("<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\"><title>")
                 .append(name)
@@ -62,26 +75,29 @@ public final class Report {
                 .append(STYLE)
                 .append("</style></head><body><h1>")
                 .append(name)
-                .append(outcome.isPassed() ? ": <span class=\"ok\">passed" : ": <span class=\"bad\">failed")
+                .append(outcome.isPassed() ? ": <span class=\"ok\">passed" : ": <span class=\"bad\">" + failure)
                 .append("</span></h1><p>")
                 .append(escape(outcome.scenario().about()))
                 .append("</p><p class=\"dim\">")
                 .append(escape(String.format(
                         Locale.ROOT,
-                        "%d nodes in %s, %.0f s, %d operations, %d faults, longest time without an acknowledgement"
-                                + " %.1f s; seed %d; %s",
+                        "%d nodes in %s, %.0f s, %d operations, %d faults%s; seed %d; %s",
                         outcome.nodes().size(),
                         outcome.environment(),
                         outcome.seconds(),
                         outcome.okCount(),
                         outcome.faults().size(),
-                        outcome.longestGapSeconds(),
+                        gap,
                         outcome.seed(),
                         Instant.now().truncatedTo(ChronoUnit.SECONDS))))
                 .append("</p><p class=\"dim\">The same schedule again: <code>holdfast chaos run --scenario ")
                 .append(name)
                 .append(" --seed ")
                 .append(outcome.seed())
+                .append(" --workloads ")
+                .append(choice.name().toLowerCase(Locale.ROOT))
+                .append(" --minutes ")
+                .append(length.toMillis() / 60_000.0)
                 .append("</code></p>");
     }
 
@@ -112,7 +128,7 @@ public final class Report {
                 .append(verdict.doubtful())
                 .append("<td>");
         if (verdict.isValid()) {
-            page.append("<span class=\"ok\">none</span>");
+            page.append(outcome.isFinished() ? "<span class=\"ok\">none</span>" : "none so far; not fully checked");
         } else {
             page.append("<span class=\"bad\">")
                     .append(escape(new TreeMap<>(verdict.anomalies())))

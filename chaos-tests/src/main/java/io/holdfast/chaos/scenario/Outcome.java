@@ -2,6 +2,7 @@ package io.holdfast.chaos.scenario;
 
 import io.holdfast.chaos.check.Verdict;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -11,7 +12,7 @@ import java.util.Map;
  * @param environment name of the environment
  * @param problems reasons of a failure that the checkers do not report; empty if there are none
  * @param verdicts results of the checkers, by history
- * @param progress by workload
+ * @param progress by workload; empty if the run did not finish
  * @param beganNanos start of the run, on the clock of the samples
  */
 public record Outcome(
@@ -30,6 +31,19 @@ public record Outcome(
     public boolean isPassed() {
         return problems.isEmpty()
                 && verdicts.values().stream().flatMap(List::stream).allMatch(Verdict::isValid);
+    }
+
+    /** Whether the run has reached its final checks. */
+    public boolean isFinished() {
+        return !progress.isEmpty();
+    }
+
+    /** Examples of the violations, each with the name of its history. */
+    public List<String> anomalies() {
+        List<String> anomalies = new ArrayList<>();
+        verdicts.forEach((history, all) ->
+                all.forEach(verdict -> verdict.examples().forEach(example -> anomalies.add(history + ": " + example))));
+        return anomalies;
     }
 
     /** The lines of the checkers' tables. */

@@ -67,14 +67,14 @@ public final class Run {
             HoldfastClient client,
             List<Workload> workloads,
             long seed,
-            long beganNanos,
+            FaultLog log,
             Duration length,
             Path folder) {
         this.environment = environment;
         this.cluster = new ClusterView(environment, client);
         this.workloads = workloads;
         this.random = new Random(seed);
-        this.log = new FaultLog(workloads, beganNanos);
+        this.log = log;
         this.operator = new Operator(environment, log, folder);
         this.length = length;
         this.folder = folder;
@@ -479,11 +479,6 @@ public final class Run {
     public void awaitAllMoved(Engine engine) {
         cluster.awaitAllOn(engine, nodes().size());
         log.note(0, "moved-to", engine.name().toLowerCase(Locale.ROOT));
-    }
-
-    /** All faults so far. Those that have not ended last until now. Only for the thread of the script. */
-    List<Fault> faults() {
-        return log.all();
     }
 
     /** Nodes whose processes ended although the run did not stop them. */

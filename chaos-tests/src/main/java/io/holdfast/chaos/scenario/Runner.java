@@ -4,19 +4,8 @@ import io.holdfast.chaos.check.Checkers;
 import io.holdfast.chaos.check.Verdict;
 import io.holdfast.chaos.environment.Ability;
 import io.holdfast.chaos.environment.Environment;
-import io.holdfast.chaos.workload.ConsumerGroupWorkload;
-import io.holdfast.chaos.workload.KafkaWorkload;
-import io.holdfast.chaos.workload.ListWorkload;
-import io.holdfast.chaos.workload.LogShape;
-import io.holdfast.chaos.workload.LogWorkload;
-import io.holdfast.chaos.workload.QueueShape;
-import io.holdfast.chaos.workload.QueueWorkload;
-import io.holdfast.chaos.workload.RegisterWorkload;
-import io.holdfast.chaos.workload.ScheduleWorkload;
-import io.holdfast.chaos.workload.SubjectWorkload;
-import io.holdfast.chaos.workload.TableWorkload;
-import io.holdfast.chaos.workload.TransactionWorkload;
 import io.holdfast.chaos.workload.Workload;
+import io.holdfast.cli.Output;
 import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +29,7 @@ public final class Runner {
     private final Layout layout;
     private final long seed;
     private final Duration length;
+    private final Workloads.Choice choice;
 
     /** Creates the environment of a run. */
     @FunctionalInterface
@@ -47,10 +37,11 @@ public final class Runner {
         Environment layOut(Path folder, Scenario scenario) throws IOException;
     }
 
-    public Runner(Layout layout, long seed, Duration length) {
+    public Runner(Layout layout, long seed, Duration length, Workloads.Choice choice) {
         this.layout = layout;
         this.seed = seed;
         this.length = length;
+        this.choice = choice;
     }
 
     /**
@@ -71,6 +62,9 @@ public final class Runner {
             while (environment.nodes().size() < Scenario.NODES) {
                 environment.add();
             }
+            RunState.starting(environment).save(folder);
+            Output.error(scenario.name() + ": starting " + environment.nodes().size() + " nodes in "
+                    + environment.kind() + ", seed " + seed);
             for (int node : environment.nodes()) {
                 environment.start(node);
             }
@@ -84,35 +78,29 @@ public final class Runner {
     private Outcome work(Scenario scenario, Path folder, Environment environment) throws IOException {
         long began = System.nanoTime();
         boolean clocksAreRight = !scenario.needs().contains(Ability.CLOCK);
-        List<Workload> workloads = new ArrayList<>(List.of(
-                new LogWorkload(LogShape.USUAL, environment, folder, began, seed),
-                new KafkaWorkload(environment, folder, began, seed),
-                new QueueWorkload(QueueShape.USUAL, environment, folder, began, seed),
-                new ConsumerGroupWorkload(environment, folder, began, seed),
-                new ScheduleWorkload(environment, folder, began, seed, clocksAreRight),
-                new ListWorkload(environment, folder, began, seed),
-                new TableWorkload(environment, folder, began, seed, clocksAreRight),
-                new TransactionWorkload(environment, folder, began, seed),
-                new SubjectWorkload(environment, folder, began, seed),
-                new RegisterWorkload(environment, folder, began, seed)));
-        for (Workload.Maker more : scenario.more()) {
-            workloads.add(more.make(environment, folder, began, seed));
+        List<Workload> workloads = new ArrayList<>();
+        for (Workload.Maker maker : scenario.more().chosen(choice, clocksAreRight)) {
+            workloads.add(maker.make(environment, folder, began, seed));
         }
-        List<String> problems = new ArrayList<>();
-        List<Run.Fault> faults;
-        try (HoldfastClient client = HoldfastClient.connect(environment.clients())) {
+        RunMonitor monitor = new RunMonitor(environment, folder, workloads, began);
+        List<String> problems = monitor.problems();
+        try (monitor;
+                HoldfastClient client = HoldfastClient.connect(environment.clients())) {
+            monitor.show("creating the topics of " + workloads.size() + " workloads");
             atOnce(workloads, Workload::prepare, problems);
             if (!problems.isEmpty()) {
                 throw new IOException("the workloads could not be prepared: " + problems);
             }
             workloads.forEach(Workload::start);
-            Run run = new Run(environment, client, workloads, seed, began, length, folder);
+            monitor.showCounts();
+            Run run = new Run(environment, client, workloads, seed, monitor.faults(), length, folder);
             boolean goesOn = attempt(problems, () -> {
                 run.awaitProgress(OPERATIONS_BEFORE);
                 run.begin();
                 scenario.faults().inject(run);
             });
             problems.addAll(died(run));
+            monitor.show("no more faults; the clients finish");
             // After a failure, the checkers still check everything that can be read.
             boolean isWorking =
                     attempt(problems, run::mend) && goesOn && workloads.stream().noneMatch(Workload::isStopping);
@@ -121,15 +109,17 @@ public final class Runner {
                 atOnce(workloads, Workload::endWhenEnough, problems);
             }
             List<Workload> silent = atOnce(workloads, Workload::stop, problems);
+            monitor.show("reading all records");
             atOnce(silent, run::awaitCaughtUp, problems);
             atOnce(silent, Workload::readAll, problems);
             problems.addAll(died(run));
-            faults = run.faults();
+            monitor.show("checking the histories");
         } finally {
             for (Workload workload : workloads) {
                 workload.close();
             }
         }
+        List<Run.Fault> faults = monitor.faults().all();
         if (!scenario.needs().isEmpty() && faults.isEmpty()) {
             problems.add("no result: no fault was injected");
         }

@@ -28,7 +28,7 @@ public record Scenario(
         int nodes,
         int smallDiskMebibytes,
         List<String> yaml,
-        List<Workload.Maker> more,
+        Workloads more,
         Faults faults) {
     /** Few entries between checkpoints, so that checkpoints, purges, rewrites and copies happen all the time. */
     static final List<String> SMALL_LOGS = List.of(
@@ -50,7 +50,7 @@ public record Scenario(
     }
 
     static Scenario of(String name, String about, Faults faults, Ability... needs) {
-        return new Scenario(name, about, Set.of(needs), false, false, NODES, 0, SMALL_LOGS, List.of(), faults);
+        return new Scenario(name, about, Set.of(needs), false, false, NODES, 0, SMALL_LOGS, Workloads.USUAL, faults);
     }
 
     /** Then the load is moderate, because a backlog would look like a leak, and the nodes have the JVM options of production. */
@@ -72,8 +72,16 @@ public record Scenario(
     }
 
     Scenario with(Workload.Maker... workloads) {
-        return new Scenario(
-                name, about, needs, isSmoke, isSecured, nodes, smallDiskMebibytes, yaml, List.of(workloads), faults);
+        return with(new Workloads(List.of(workloads), more.protocols()));
+    }
+
+    private Scenario with(Workloads workloads) {
+        return new Scenario(name, about, needs, isSmoke, isSecured, nodes, smallDiskMebibytes, yaml, workloads, faults);
+    }
+
+    /** Adds workloads that a short run leaves out. */
+    Scenario withProtocols(Workload.Maker... workloads) {
+        return with(new Workloads(more.own(), List.of(workloads)));
     }
 
     /** @param lines for the nodes' configuration, in place of {@link #SMALL_LOGS} */

@@ -56,7 +56,7 @@ public final class Scenarios {
                             "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
                             ProcessScripts::kills,
                             PROCESSES)
-                    .with(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITH_JMS),
             Scenario.of(
                             "kill-holder",
                             "kill -9 of the node whose AMQP consumer holds a message; another consumer must get it at once",
@@ -70,7 +70,8 @@ public final class Scenarios {
                             ProcessScripts::killsAndRenewals,
                             PROCESSES)
                     .secured()
-                    .with(KafkaWorkload::withPassword, AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new),
+                    .withProtocols(
+                            KafkaWorkload::withPassword, AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new),
             Scenario.of(
                     "kill-fast",
                     "series of kill -9: a random node every one to three seconds, also while it starts",
@@ -88,7 +89,7 @@ public final class Scenarios {
                             "leaders, a minority or a majority are suspended for longer than elections and leases last",
                             ProcessScripts::pauses,
                             PROCESSES)
-                    .with(
+                    .withProtocols(
                             AmqpWorkload::new,
                             MqttWorkload::new,
                             PubSubWorkload::new,
@@ -108,13 +109,13 @@ public final class Scenarios {
                             }
                         }
                     })
-                    .with(MqttWorkload::new, PubSubWorkload::new, JmsWorkload::new),
+                    .withProtocols(MqttWorkload::new, PubSubWorkload::new, JmsWorkload::new),
             Scenario.of(
                             "partition",
                             "a node, a leader or the metadata leader is cut off from the others, but not from clients",
                             NetworkScripts::partitions,
                             LINKS)
-                    .with(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITH_JMS),
             Scenario.of(
                     "partition-one-way",
                     "a leader can send but not receive, or receive but not send",
@@ -148,13 +149,13 @@ public final class Scenarios {
                             "single nodes and all nodes lose power, and with it all data that was not flushed",
                             run -> PowerScripts.power(run, false),
                             POWER)
-                    .with(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITH_JMS),
             Scenario.of(
                             "partition-then-power",
                             "a leader or the metadata leader is cut off; then the same as power, with all nodes first",
                             PowerScripts::partitionThenPower,
                             POWER)
-                    .with(ALL_WITH_JMS)
+                    .withProtocols(ALL_WITH_JMS)
                     .smoke(),
             Scenario.of(
                             "power-torn",
@@ -287,31 +288,31 @@ public final class Scenarios {
                             DiskScripts::fullDisks,
                             SMALL_DISK)
                     .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 16MiB")
-                    .with(MatrixWorkload::new),
+                    .withProtocols(MatrixWorkload::new),
             Scenario.of(
                             "backup-restore",
                             "backups under load; then all disks are lost, and a new cluster gets the last backup",
                             ProcedureScripts::backUpAndRestore,
                             FILES)
-                    .with(ALL_PROTOCOLS),
+                    .withProtocols(ALL_PROTOCOLS),
             Scenario.of(
                             "replace-disks",
                             "each node in turn gets an empty disk as soon as the one before is ready",
                             ProcedureScripts::replaceDisks,
                             FILES)
-                    .with(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITH_JMS),
             Scenario.of(
                             "lost-majority",
                             "two nodes are lost; the survivor is killed during its recovery, and an old node returns",
                             run -> ProcedureScripts.loseMajority(run, false),
                             FILES)
-                    .with(ALL_PROTOCOLS),
+                    .withProtocols(ALL_PROTOCOLS),
             Scenario.of(
                             "lost-majority-lag",
                             "the same as lost-majority, but the survivor has missed the last writes",
                             run -> ProcedureScripts.loseMajority(run, true),
                             FILES)
-                    .with(ALL_PROTOCOLS),
+                    .withProtocols(ALL_PROTOCOLS),
             Scenario.of(
                             "life",
                             "a secured cluster with all protocols: kills, replaced disks, backups and a restore; resources must level off",
@@ -329,7 +330,7 @@ public final class Scenarios {
                             LINKS,
                             PACKETS,
                             POWER)
-                    .with(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new));
+                    .withProtocols(AmqpWorkload::new, MqttWorkload::new, PubSubWorkload::new));
 
     private Scenarios() {}
 
