@@ -7,8 +7,12 @@ apiVersion: v1
 kind: Pod
 metadata: { name: recover }
 spec:
-  securityContext: { runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001 }
+  securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
   containers:
-    - { name: recover, image: "REGISTRY/holdfast:VERSION", command: [sleep, "86400"], volumeMounts: [{ name: data, mountPath: /data }] }
+    - name: recover
+      image: "REGISTRY/holdfast:VERSION"
+      command: [sleep, "86400"]
+      securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+      volumeMounts: [{ name: data, mountPath: /data }]
   volumes:
     - { name: data, persistentVolumeClaim: { claimName: data-log-0 } }

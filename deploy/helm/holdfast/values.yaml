@@ -1,13 +1,14 @@
 image:
   # Build the image with deploy/build-image.sh and push it to your registry.
   repository: holdfast/node
+  # Put a tag such as "1.10" in quotes, or YAML reads it as the number 1.1.
   tag: local
   pullPolicy: IfNotPresent
 
 # Number of nodes. Before you lower it, remove the last nodes from the cluster: holdfast node remove N.
 replicas: 3
 
-# Number of nodes that form the new cluster. Further nodes join by themselves. If a cluster has grown from one
+# Number of nodes that form the new cluster, at most "replicas". Further nodes join by themselves. If a cluster has grown from one
 # node, raise it to 3: the first pod then never forms a second cluster after it has lost its volume.
 initialNodes: 3
 
@@ -43,6 +44,7 @@ resources:
 #   HOLDFAST_ADVERTISE_NSQ: $(POD_NAME).log.example.com:4150
 #   HOLDFAST_LISTEN_NSQ_PORT: 4150
 #   HOLDFAST_LISTEN_NSQ_HTTP_PORT: 4151
+# HOLDFAST_LISTEN_HTTP_HOSTS adds to the names of the Services, and HOLDFAST_JAVA_OPTS to javaOptions.
 settings: {}
 
 certificates:
@@ -53,8 +55,11 @@ certificates:
   # Empty: anyone who can connect to a pod can read and change everything.
   secret: ""
 
-# Whether two nodes can run on one machine. required: never. preferred: only if there are too few machines.
-antiAffinity: required
+# Whether two nodes can run on one machine, where they fail together.
+#   spread: only if every machine of the Kubernetes cluster has a node already. Full, drained and tainted machines count too.
+#   required: never. Choose it if an autoscaler adds machines.
+#   preferred: whenever no other machine can take the pod.
+antiAffinity: spread
 
 # Label with the zone of a machine. Pods are spread over the zones. Replicas of a partition are spread over them only if
 # node.rack is set.

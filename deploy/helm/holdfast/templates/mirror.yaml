@@ -15,22 +15,26 @@ spec:
       labels: { app.kubernetes.io/name: holdfast-mirror, app.kubernetes.io/instance: {{ .Release.Name | quote }} }
     spec:
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001 }
+      securityContext: {{ include "holdfast.podSecurity" . }}
       containers:
         - name: mirror
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+          image: {{ include "holdfast.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: ["/opt/holdfast/holdfast", "mirror", "run"]
-          args: {{ toStrings $mirror.arguments | toJson }}
+          args:
+            {{- range $mirror.arguments }}
+            - {{ include "holdfast.quoted" . }}
+            {{- end }}
           env:
             - name: HOLDFAST_ADDRESS
-              value: "{{ .Release.Name }}.{{ .Release.Namespace }}.svc:7400"
+              value: "{{ .Release.Name }}.{{ .Release.Namespace }}.svc:{{ (include "holdfast.ports" . | fromJson).api }}"
+          securityContext: {{ include "holdfast.containerSecurity" . }}
           resources: {{ toJson $mirror.resources }}
           {{- with $mirror.environmentSecret }}
-          envFrom: [{ secretRef: { name: {{ quote . }} } }]
+          envFrom: [{ secretRef: { name: {{ include "holdfast.quoted" . }} } }]
           {{- end }}
       {{- with $mirror.filesSecret }}
           volumeMounts: [{ name: files, mountPath: /mirror, readOnly: true }]
-      volumes: [{ name: files, secret: { secretName: {{ quote . }} } }]
+      volumes: [{ name: files, secret: { secretName: {{ include "holdfast.quoted" . }} } }]
       {{- end }}
 {{- end }}

@@ -1,7 +1,11 @@
+{{- if not (has .Values.antiAffinity (list "spread" "required" "preferred")) }}
+{{- fail (printf "antiAffinity must be spread, required or preferred, not %v" .Values.antiAffinity) }}
+{{- end }}
+{{- $ports := include "holdfast.ports" . | fromJson -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ .Release.Name | quote }}
   labels: {{- include "holdfast.labels" . | nindent 4 }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
@@ -15,16 +19,12 @@ spec:
       labels: {{- include "holdfast.labels" . | nindent 8 }}
       annotations:
         prometheus.io/scrape: "true"
-        prometheus.io/port: "7402"
+        prometheus.io/port: "{{ $ports.http }}"
     spec:
       # The node needs none of the variables that Kubernetes adds for services.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
+      securityContext: {{ include "holdfast.podSecurity" . }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.antiAffinity "required" }}
@@ -46,9 +46,16 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "holdfast.labels" . | nindent 14 }}
+        {{- if eq .Values.antiAffinity "spread" }}
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {{- include "holdfast.labels" . | nindent 14 }}
+        {{- end }}
       containers:
         - name: node
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+          image: {{ include "holdfast.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           # The number of a node belongs to its data: pod 0 is node 1.
           command: ["/bin/sh", "-c"]
@@ -60,29 +67,15 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: HOLDFAST_CLUSTER_INITIAL_NODES
-              value: {{ include "holdfast.initialNodes" . | quote }}
-            - name: HOLDFAST_JAVA_OPTS
-              value: {{ .Values.javaOptions | quote }}
-            {{- if .Values.certificates.secret }}
-            - name: HOLDFAST_SECURITY_CERTIFICATES
-              value: /certificates
-            {{- else }}
-            - name: HOLDFAST_SECURITY
-              value: insecure
-            # The short names of the services. The node knows the names that end with .svc or .local.
-            - name: HOLDFAST_LISTEN_HTTP_HOSTS
-              value: "{{ .Release.Name }}.{{ .Release.Namespace }},{{ .Release.Name }}-nodes.{{ .Release.Namespace }}"
-            {{- end }}
-            {{- range $name, $value := .Values.settings }}
+            {{- range $name, $value := include "holdfast.environment" . | fromJson }}
             - name: {{ $name }}
-              value: {{ $value | quote }}
+              value: {{ include "holdfast.quoted" $value }}
             {{- end }}
           ports:
-            - { name: api, containerPort: 7400 }
-            - { name: raft, containerPort: 7401 }
-            - { name: http, containerPort: 7402 }
-            - { name: node, containerPort: 7403 }
+            - { name: api, containerPort: {{ $ports.api }} }
+            - { name: raft, containerPort: {{ $ports.raft }} }
+            - { name: http, containerPort: {{ $ports.http }} }
+            - { name: node, containerPort: {{ $ports.node }} }
           startupProbe:
             httpGet: { path: /health/live, port: http, scheme: {{ if .Values.certificates.secret }}HTTPS{{ else }}HTTP{{ end }} }
             periodSeconds: 2
@@ -98,9 +91,7 @@ spec:
             periodSeconds: 3
             timeoutSeconds: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: { drop: [ALL] }
+          securityContext: {{ include "holdfast.containerSecurity" . }}
           volumeMounts:
             - { name: data, mountPath: /data }
             {{- if .Values.certificates.secret }}
@@ -109,7 +100,7 @@ spec:
       {{- if .Values.certificates.secret }}
       volumes:
         - name: certificates
-          secret: { secretName: {{ .Values.certificates.secret }}, defaultMode: 0440 }
+          secret: { secretName: {{ include "holdfast.quoted" .Values.certificates.secret }}, defaultMode: 0440 }
       {{- end }}
   volumeClaimTemplates:
     - metadata:
@@ -117,8 +108,8 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- if .Values.storage.className }}
-        storageClassName: {{ .Values.storage.className }}
+        storageClassName: {{ include "holdfast.quoted" .Values.storage.className }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.storage.size }}
+            storage: {{ include "holdfast.quoted" .Values.storage.size }}

@@ -112,10 +112,14 @@ class DeployIT {
     @Test
     void imageAndChartNameSettingsThatThereAre() throws Exception {
         Set<String> known = ConfigSource.environmentNames();
-        for (String file : List.of("docker/Dockerfile", "compose.yaml", "helm/holdfast/templates/statefulset.yaml")) {
+        for (String file : List.of(
+                "docker/Dockerfile",
+                "compose.yaml",
+                "helm/holdfast/templates/statefulset.yaml",
+                "helm/holdfast/templates/_settings.tpl")) {
             Matcher names = SETTING.matcher(Files.readString(DEPLOY.resolve(file)));
             while (names.find()) {
-                if (!OF_THE_LAUNCHER.contains(names.group()) && !names.group().equals("HOLDFAST_")) {
+                if (!OF_THE_LAUNCHER.contains(names.group()) && !names.group().endsWith("_")) {
                     assertThat(known).as("%s in %s", names.group(), file).contains(names.group());
                 }
             }

@@ -1,6 +1,7 @@
 package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -17,15 +18,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart, linted and rendered by Helm itself. */
 class HelmChartTest {
     private static final Path CHART =
             Path.of("..", "deploy", "helm", "holdfast").toAbsolutePath();
+    private static final Path VALUES =
+            Path.of("..", "deploy", "test", "chart-values.yaml").toAbsolutePath();
 
-    private static List<JsonNode> render(Map<String, Object> values) throws Exception {
+    private static List<JsonNode> render(Map<String, Object> values, Path... files) throws Exception {
         TemplateCommand template = new Helm(CHART).template().withName("log").withNamespace("prod");
         values.forEach(template::set);
+        List.of(files).forEach(template::withValuesFile);
         List<JsonNode> all = new ArrayList<>();
         try (var documents = new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(template.call())) {
             documents.forEachRemaining(all::add);
@@ -127,7 +133,8 @@ class HelmChartTest {
     @Test
     void nodesKeepOffEachOther() throws Exception {
         String affinity = "/spec/template/spec/affinity/podAntiAffinity";
-        JsonNode required = only(render(Map.of()), "StatefulSet", "log").at(affinity);
+        JsonNode required = only(render(Map.of("antiAffinity", "required")), "StatefulSet", "log")
+                .at(affinity);
         assertThat(required.has("requiredDuringSchedulingIgnoredDuringExecution"))
                 .isTrue();
         JsonNode preferred = only(render(Map.of("antiAffinity", "preferred")), "StatefulSet", "log")
@@ -154,6 +161,87 @@ class HelmChartTest {
                         .at("/spec/template/spec/terminationGracePeriodSeconds")
                         .asInt())
                 .isGreaterThanOrEqualTo(30);
+    }
+
+    @Test
+    void shouldKeepValuesAsTheyWereWritten() throws Exception {
+        List<JsonNode> all = render(Map.of(), VALUES);
+
+        assertThat(all.toString()).doesNotContain("e+0", "e+1", "<nil>");
+        assertThat(container(all).get("image").asText()).endsWith(":20260301");
+        assertThat(configOf(container(all), 0).values())
+                .containsEntry(Setting.LIMITS_BATCH_SIZE, "4194304")
+                .containsEntry(Setting.RAFT_JOURNAL, "false");
+    }
+
+    @Test
+    void shouldHaveEachVariableOnce() throws Exception {
+        JsonNode container = container(render(
+                Map.of(
+                        "settings.HOLDFAST_SECURITY",
+                        "insecure",
+                        "settings.HOLDFAST_CLUSTER_INITIAL_NODES",
+                        "9@old:7403"),
+                VALUES));
+
+        assertThat(container.get("env").findValuesAsText("name")).doesNotHaveDuplicates();
+        assertThat(container.get("env").findValuesAsText("value")).contains("-Xmx512m -XX:MaxDirectMemorySize=1g");
+        assertThat(configOf(container, 0).httpHosts()).contains("log.prod", "console.example.com", "log.example.com");
+        assertThat(configOf(container, 0).initialNodes()).containsOnlyKeys(9);
+    }
+
+    @Test
+    void shouldUseThePortsOfTheSettingsEverywhere() throws Exception {
+        List<JsonNode> all = render(Map.of(), VALUES);
+
+        assertThat(all.toString()).doesNotContain("7400", "7402", "7403");
+        assertThat(only(all, "Service", "log").findValuesAsText("port")).containsExactly("9000", "8080", "9092");
+    }
+
+    @Test
+    void shouldFormAClusterOfOnePod() throws Exception {
+        assertThat(configOf(container(render(Map.of("replicas", 1))), 0).initialNodes())
+                .containsOnlyKeys(1);
+    }
+
+    @Test
+    void shouldSpreadNodesWithoutDemandingThreeMachines() throws Exception {
+        JsonNode pod = only(render(Map.of()), "StatefulSet", "log").at("/spec/template/spec");
+
+        assertThat(pod.findValue("requiredDuringSchedulingIgnoredDuringExecution"))
+                .isNull();
+        assertThat(pod.at("/topologySpreadConstraints/1").toString()).contains("hostname", "DoNotSchedule");
+    }
+
+    @Test
+    void shouldRestrictEachPod() throws Exception {
+        List<JsonNode> all = render(Map.of(), VALUES);
+        for (JsonNode pod : List.of(
+                only(all, "StatefulSet", "log").at("/spec/template/spec"),
+                only(all, "Deployment", "log-mirror").at("/spec/template/spec"),
+                new YAMLMapper()
+                        .readTree(CHART.resolveSibling("recover-pod.yaml").toFile())
+                        .get("spec"))) {
+            assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
+            assertThat(pod.at("/securityContext/seccompProfile/type").asText()).isEqualTo("RuntimeDefault");
+            JsonNode container = pod.at("/containers/0/securityContext");
+            assertThat(container.path("allowPrivilegeEscalation").asBoolean(true))
+                    .isFalse();
+            assertThat(container.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "settings.HOLDFAST_NODE_ID, 7, follows from the name",
+        "settings.HOLDFAST_NODE_DATA_DIR, /tmp/data, not on the pod's volume",
+        "settings.HOLDFAST_LISTEN_HTTP_PORT, 0, must be a port",
+        "settings.node.rack, a, write a single value",
+        "settings.data-dir, a, as a variable",
+        "antiAffinity, hard, must be spread"
+    })
+    void shouldRefuseValuesThatCannotWork(String name, String value, String message) {
+        assertThatThrownBy(() -> render(Map.of(name, value))).hasMessageContaining(message);
     }
 
     @Test
