@@ -13,10 +13,8 @@ ENV HOLDFAST_NODE_DATA_DIR=/data \
     HOLDFAST_LISTEN_HOST=0.0.0.0
 EXPOSE 7400 7401 7402 7403
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
-    CMD for url in http://127.0.0.1:7402 https://127.0.0.1:7402; do \
-          wget -q --no-check-certificate -O /dev/null $url/health/ready && exit 0; \
-          curl -ksf -o /dev/null $url/health/ready && exit 0; \
-        done; exit 1
+# Without the node's options for Java, which can reserve a large heap or open the port of an agent.
+HEALTHCHECK --interval=15s --timeout=15s --start-period=120s --retries=3 \
+    CMD unset HOLDFAST_JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; /opt/holdfast/holdfast node ready || exit 1
 ENTRYPOINT ["/opt/holdfast/holdfast"]
 CMD ["server"]

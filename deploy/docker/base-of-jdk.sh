@@ -1,6 +1,6 @@
 #!/bin/sh
 # Makes a base image without a registry: base-of-jdk.sh IMAGE FOLDER. It has a JRE linked from the JDK of this machine, the
-# shared libraries that the JRE and RocksDB load, and busybox for a shell and wget.
+# shared libraries that the JRE and RocksDB load, and busybox for a shell.
 set -eu
 image=$1
 root=$2/root

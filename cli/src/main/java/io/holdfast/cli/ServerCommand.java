@@ -9,6 +9,7 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.text.Printable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,13 @@ final class ServerCommand implements Callable<Integer> {
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "One setting; may be repeated.")
     List<String> settings = List.of();
 
+    @Option(
+            names = "--former-data-dir",
+            paramLabel = "DIR",
+            description = "Refuse to start if this folder has a node's data, and node.data-dir names another folder.")
+    @Nullable
+    Path formerData;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<String> flags = new ArrayList<>(settings);
@@ -60,6 +68,9 @@ final class ServerCommand implements Callable<Integer> {
         }
         LOG.info(PrintableMessage.LINES, "holdfast {} starts with{}", Version.current(), effective);
         checkHeap(Runtime.getRuntime().maxMemory());
+        if (formerData != null) {
+            checkNothingLeftIn(formerData, config.dataDirectory().toAbsolutePath());
+        }
         Node node = Node.start(config, Version.current(), ServerCommand::die);
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -75,6 +86,14 @@ final class ServerCommand implements Callable<Integer> {
         if (bytes < HEAP_BYTES_MIN * 7 / 8) {
             throw new ConfigException("give the node more memory, or set HOLDFAST_JAVA_OPTS=-Xmx512m: its heap has "
                     + (bytes >> 20) + " MiB, and it needs at least " + (HEAP_BYTES_MIN >> 20) + " MiB");
+        }
+    }
+
+    /** The service of version 0.2.0 ignores node.data-dir. After an upgrade, its nodes must not start without their records. */
+    static void checkNothingLeftIn(Path former, Path data) throws IOException {
+        if (Files.isDirectory(former.resolve("state")) && !(Files.exists(data) && Files.isSameFile(former, data))) {
+            throw new ConfigException("node.data-dir is " + data + ", but the node has data in " + former
+                    + ": move the data, or set node.data-dir to " + former);
         }
     }
 
