@@ -18,6 +18,7 @@
     <module>node</module>
     <module>protocols</module>
     <module>testing</module>
+    <module>client/shaded</module>
     <module>examples/java</module>
     <module>bench</module>
     <module>cli</module>
