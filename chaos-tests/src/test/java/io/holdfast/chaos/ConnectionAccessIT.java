@@ -14,7 +14,6 @@ import io.holdfast.node.gateway.Logins;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -43,16 +42,14 @@ class ConnectionAccessIT extends HealthyCluster {
         String origin = path.startsWith("/api")
                 ? "https://" + HostAndPort.fromString(cluster.amqpAddress(1)).getHost() + ":15672"
                 : cluster.httpUrl(1);
-        return HttpClient.newBuilder()
-                .sslContext(HttpCaller.trusting(cluster).tls())
-                .build()
-                .send(
-                        HttpRequest.newBuilder(URI.create(origin + path))
-                                .header("Authorization", Logins.basic(user, PASSWORD))
-                                .header("X-Reason", "a test")
-                                .method(method, HttpRequest.BodyPublishers.noBody())
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString());
+        return HttpsClients.send(
+                HttpsClients.builder(HttpCaller.trusting(cluster).tls()).build(),
+                HttpRequest.newBuilder(URI.create(origin + path))
+                        .header("Authorization", Logins.basic(user, PASSWORD))
+                        .header("X-Reason", "a test")
+                        .method(method, HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     @Test

@@ -72,8 +72,7 @@ final class HttpCaller {
                         own.resolve("client.key").toFile());
             }
             tls.init(own == null ? null : new KeyManager[] {keys}, trust.getTrustManagers(), null);
-            return new HttpCaller(
-                    cluster, HttpClient.newBuilder().sslContext(tls).build());
+            return new HttpCaller(cluster, HttpsClients.builder(tls).build());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (GeneralSecurityException e) {
@@ -89,8 +88,7 @@ final class HttpCaller {
     HttpCaller withoutHttp2() {
         return new HttpCaller(
                 cluster,
-                HttpClient.newBuilder()
-                        .sslContext(http.sslContext())
+                HttpsClients.builder(http.sslContext())
                         .version(HttpClient.Version.HTTP_1_1)
                         .build());
     }
@@ -135,7 +133,7 @@ final class HttpCaller {
             request.header("Content-Type", type);
         }
         try {
-            HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
+            HttpResponse<String> response = HttpsClients.send(http, request.build(), BodyHandlers.ofString());
             return new Answer(response.statusCode(), response);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -156,8 +154,10 @@ final class HttpCaller {
     /** Opens a stream of events. */
     Events follow(int node, String path) throws IOException {
         try {
-            HttpResponse<InputStream> response = http.send(
-                    request(node, path).header("Accept", "text/event-stream").build(), BodyHandlers.ofInputStream());
+            HttpResponse<InputStream> response = HttpsClients.send(
+                    http,
+                    request(node, path).header("Accept", "text/event-stream").build(),
+                    BodyHandlers.ofInputStream());
             if (response.statusCode() != 200) {
                 throw new IOException("status " + response.statusCode() + ": "
                         + new String(response.body().readAllBytes(), UTF_8));

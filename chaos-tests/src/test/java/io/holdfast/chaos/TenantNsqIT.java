@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.workload.NsqSocket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -19,12 +18,10 @@ class TenantNsqIT extends TenantConnections {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("https://" + cluster.nsqHttpAddress(NODE) + path))
                 .header("Authorization", basic(user));
-        return HttpClient.newBuilder()
-                .sslContext(tls())
-                .build()
-                .send(
-                        (body == null ? request : request.POST(HttpRequest.BodyPublishers.ofString(body))).build(),
-                        HttpResponse.BodyHandlers.ofString());
+        return HttpsClients.send(
+                HttpsClients.builder(tls()).build(),
+                (body == null ? request : request.POST(HttpRequest.BodyPublishers.ofString(body))).build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     @Test

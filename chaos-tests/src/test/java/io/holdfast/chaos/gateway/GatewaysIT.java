@@ -15,6 +15,7 @@ import com.rabbitmq.client.Delivery;
 import io.grpc.Status.Code;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.EmbeddedCluster;
+import io.holdfast.chaos.HttpsClients;
 import io.holdfast.chaos.MqttDialogue;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.PubSubProject;
@@ -44,7 +45,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -939,7 +939,7 @@ class GatewaysIT {
     }
 
     private static WebSocket.Builder webSockets(Login login) {
-        return HttpClient.newBuilder().sslContext(login.tls()).build().newWebSocketBuilder();
+        return HttpsClients.builder(login.tls()).build().newWebSocketBuilder();
     }
 
     private static URI wss(String path) {

@@ -2,6 +2,7 @@ package io.holdfast.chaos.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.chaos.HttpsClients;
 import io.holdfast.chaos.RunningCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,9 +25,8 @@ final class HttpGateway implements SubjectGateway {
 
     HttpGateway(Login login) {
         this.login = login;
-        this.http = HttpClient.newBuilder()
+        this.http = HttpsClients.builder(login.tls())
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(login.tls())
                 .build();
     }
 
@@ -44,7 +44,7 @@ final class HttpGateway implements SubjectGateway {
                 .header("Content-Type", "application/json")
                 .method(method, BodyPublishers.ofString(body.replace('\'', '"')));
         try {
-            return http.send(request.build(), answer);
+            return HttpsClients.send(http, request.build(), answer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
