@@ -19,7 +19,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.stub.MetadataUtils;
 import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
@@ -320,7 +319,8 @@ class EveryCallIT extends HealthyCluster {
         return List.of(
                 QueueServiceGrpc.getPollMethod(),
                 HealthGrpc.getCheckMethod(),
-                ServerReflectionGrpc.getServerReflectionInfoMethod());
+                ReflectionTest.method("v1"),
+                ReflectionTest.method("v1alpha"));
     }
 
     /** Others could use up the memory of a node with the beginnings of large messages. */

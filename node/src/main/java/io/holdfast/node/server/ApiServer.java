@@ -4,7 +4,6 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.connection.ConnectionRegistry;
@@ -90,7 +89,8 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     executor,
                     List.of(
                             clientCalls.authenticated(health.getHealthService()),
-                            clientCalls.authenticated(ProtoReflectionServiceV1.newInstance())),
+                            clientCalls.authenticated(ReflectionServices.v1()),
+                            clientCalls.authenticated(ReflectionServices.v1alpha())),
                     new ServiceRegistry(foreignPackages),
                     new ConnectionFilter(connections, registry, forClients, responses),
                     memory);
