@@ -206,6 +206,7 @@
         <exclusions><exclusion><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.0</version></dependency>
+      <dependency><groupId>io.projectreactor.tools</groupId><artifactId>blockhound</artifactId><version>1.0.18.RELEASE</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>5.27.0</version></dependency>
       <!-- Classes of Kafka's messages, for the gateway; a peer in tests. -->
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.4.0</version></dependency>

@@ -68,6 +68,7 @@
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-engine</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-languages</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.projectreactor.tools</groupId><artifactId>blockhound</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-remote-driver</artifactId><scope>test</scope></dependency>
       </dependencies>
