@@ -1,0 +1,90 @@
+package holdfast
+
+import (
+	"errors"
+	"strings"
+	"time"
+
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "holdfast.invalid/client/holdfastv1"
+)
+
+// Outcome says whether a write that failed has taken effect.
+type Outcome string
+
+// The values of Outcome.
+const (
+	NotApplied Outcome = "NOT_APPLIED"
+	Unknown    Outcome = "UNKNOWN"
+	Applied    Outcome = "APPLIED"
+)
+
+// Error is the failure of a call, or of one record.
+type Error struct {
+	// Reason is an ErrorReason of the API such as TOPIC_NOT_FOUND, or RECORDS_DELETED, or the name of a code of gRPC.
+	Reason  string
+	Message string
+	Outcome Outcome
+
+	canRetry   bool
+	retryAfter time.Duration
+	cause      error
+}
+
+func (e *Error) Error() string {
+	return e.Message + " (" + e.Reason + ", " + string(e.Outcome) + ")"
+}
+
+// Unwrap returns the error of the context, the Login or gRPC that has ended the call.
+func (e *Error) Unwrap() error { return e.cause }
+
+// HasReason reports whether err is an Error with this reason.
+func HasReason(err error, reason string) bool {
+	var failure *Error
+	return errors.As(err, &failure) && failure.Reason == reason
+}
+
+func fromCall(err error) *Error {
+	if failure, ok := err.(*Error); ok {
+		return failure
+	}
+	result, isStatus := status.FromError(err)
+	failure := &Error{Reason: result.Code().String(), Message: result.Message(), Outcome: Unknown, cause: err}
+	switch result.Code() {
+	case codes.Unavailable, codes.Unknown, codes.Canceled:
+		failure.Reason, failure.canRetry = "UNAVAILABLE", isStatus
+	case codes.DeadlineExceeded:
+		failure.Reason, failure.canRetry = "DEADLINE_EXPIRED", true
+	}
+	for _, detail := range result.Details() {
+		switch detail := detail.(type) {
+		case *errdetails.ErrorInfo:
+			failure.Reason, failure.Outcome = detail.Reason, outcomeOf(detail.Metadata["outcome"])
+		case *errdetails.RetryInfo:
+			delay := detail.RetryDelay
+			failure.canRetry, failure.retryAfter = true, time.Duration(delay.GetSeconds())*time.Second+time.Duration(delay.GetNanos())
+		}
+	}
+	return failure
+}
+
+func fromItem(item *pb.ItemError) *Error {
+	reason := strings.TrimPrefix(item.Reason.String(), "ERROR_REASON_")
+	return &Error{
+		Reason:     reason,
+		Message:    item.Message,
+		Outcome:    outcomeOf(strings.TrimPrefix(item.Outcome.String(), "WRITE_OUTCOME_")),
+		canRetry:   item.RetryAfter != nil || reason == "UNAVAILABLE" || reason == "NOT_LEADER" || reason == "DEADLINE_EXPIRED",
+		retryAfter: item.RetryAfter.AsDuration(),
+	}
+}
+
+func outcomeOf(name string) Outcome {
+	if outcome := Outcome(name); outcome == NotApplied || outcome == Applied {
+		return outcome
+	}
+	return Unknown
+}

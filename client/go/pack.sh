@@ -1,0 +1,14 @@
+#!/bin/sh
+# Writes holdfast-go-VERSION.tar.gz into a folder: the module with its stubs, in the folder holdfast-go. Needs what generate.sh needs.
+set -eu
+mkdir -p "${1:?usage: pack.sh OUT_FOLDER}"
+out=$(cd "$1" && pwd)
+cd "$(dirname "$0")"
+
+version=$(sed -n 's|.*<parent>.*<version>\(.*\)</version>.*|\1|p' ../pom.xml)
+work=$(mktemp -d)
+trap 'rm -r "$work"' EXIT
+mkdir "$work/holdfast-go"
+cp go.mod ./*.go "$work/holdfast-go"
+./generate.sh "$work/holdfast-go"
+tar -czf "$out/holdfast-go-$version.tar.gz" --exclude '*_test.go' -C "$work" holdfast-go
