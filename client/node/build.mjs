@@ -1,0 +1,24 @@
+// Writes the schema and the types of the API to generated, and compiles src to dist.
+import { execFileSync, execSync } from 'node:child_process';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+
+const folders = ['../../proto/src/main/protobuf', 'node_modules/protobufjs'];
+const files = ['record', 'queue', 'topic'].map((name) => `holdfast/v1/${name}.proto`);
+
+// When an application installs this folder, npm runs this script without installing its tools.
+if (!existsSync('node_modules/typescript')) {
+  execSync('npm ci --prefix . --global=false --include=dev --ignore-scripts --no-audit --no-fund', { stdio: ['ignore', 2, 2] });
+}
+for (const folder of ['dist', 'generated']) rmSync(folder, { recursive: true, force: true });
+
+/** @param {string} tool @param {string[]} args */
+const run = (tool, ...args) => execFileSync(process.execPath, [`node_modules/${tool}`, ...args], { stdio: 'inherit' });
+
+run('@grpc/proto-loader/build/bin/proto-loader-gen-types.js', ...files, '--longs=Number', '--enums=String', '--defaults',
+  '--includeComments', '--grpcLib=@grpc/grpc-js', '--targetFileExtension=.d.ts', '--outDir=generated', '--includeDirs', ...folders);
+
+const root = new (await import('protobufjs')).default.Root();
+root.resolvePath = (_, file) => folders.map((folder) => `${folder}/${file}`).find(existsSync) ?? file;
+writeFileSync('generated/schema.json', JSON.stringify(root.loadSync(files)));
+
+run('typescript/bin/tsc');

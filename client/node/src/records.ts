@@ -1,0 +1,105 @@
+// Records as applications see them, and their conversion from and to the API.
+import type { DeletedRecords__Output } from '../generated/holdfast/v1/DeletedRecords';
+import type { Record as ApiRecord } from '../generated/holdfast/v1/Record';
+import type { Start as ApiStart } from '../generated/holdfast/v1/Start';
+import type { StoredRecord__Output } from '../generated/holdfast/v1/StoredRecord';
+import { checkInteger, checkNames, fromMillis, toMillis } from './api';
+import { HoldfastError } from './errors';
+
+/** A string is stored as UTF-8. Null differs from an empty value. */
+export type Bytes = string | Uint8Array | null;
+
+export interface ProducerRecord {
+  key?: Bytes;
+  value?: Bytes;
+  headers?: Readonly<Record<string, Bytes>> | Iterable<readonly [string, Bytes]>;
+  eventTime?: Date;
+  /** The record is appended to the log at this time. */
+  deliverAt?: Date;
+  /** After this time, queue groups do not deliver the record. */
+  ttlMs?: number;
+  /** 0 to 9, for queue groups. */
+  priority?: number;
+  /** A topic with a dedupWindow stores each id once. */
+  messageId?: string;
+  subject?: string;
+  replyTo?: string;
+}
+
+export interface ReceivedRecord extends Pick<ProducerRecord, 'priority' | 'messageId' | 'subject' | 'replyTo'> {
+  topic: string;
+  partition: number;
+  offset: number;
+  key: Buffer | null;
+  value: Buffer | null;
+  /** A name can repeat. */
+  headers: [string, Buffer | null][];
+  eventTime: Date;
+  appendTime: Date;
+}
+
+export type DeletedRecords = DeletedRecords__Output & { topic: string };
+export type Start = 'earliest' | 'latest' | Date;
+
+export interface ReceiveOptions {
+  /** Ends the loop, as `stop()` does. */
+  signal?: AbortSignal;
+  /** Gets the records that were deleted before they were read. Without it, the loop throws RECORDS_DELETED. */
+  onDeleted?: (deleted: DeletedRecords) => void;
+}
+
+const FIELDS = ['key', 'value', 'headers', 'eventTime', 'deliverAt', 'ttlMs', 'priority', 'messageId', 'subject', 'replyTo'];
+
+/** Copies the bytes, so that the caller can use its buffers again. */
+export function toApi(record: ProducerRecord): { message: ApiRecord; bytes: number } {
+  if (typeof record !== 'object' || record instanceof Uint8Array) throw new TypeError('a record is an object such as { key, value }');
+  checkNames(record, FIELDS);
+  let bytes = 0;
+  const copy = (name: string, data?: Bytes) => {
+    if (data == null) return undefined;
+    if (typeof data !== 'string' && !ArrayBuffer.isView(data)) throw new TypeError(`${name} must be a string or a Uint8Array`);
+    const buffer = Buffer.from(typeof data === 'string' ? data : new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
+    bytes += buffer.length;
+    return buffer;
+  };
+  // Half of a surrogate pair is not valid UTF-8, and would fail the whole request.
+  const text = (name: string, data?: string) => copy(name, data)?.toString();
+  const { headers, ttlMs, priority } = record;
+  const message = {
+    key: copy('key', record.key),
+    value: copy('value', record.value),
+    headers: headers && [...(Symbol.iterator in headers ? headers : Object.entries(headers))].map(([name, value]) => (
+      { name: text('the name of a header', name), value: copy(`header ${name}`, value), noValue: value == null || undefined })),
+    eventTime: fromMillis(record.eventTime),
+    deliverAt: fromMillis(record.deliverAt),
+    ttl: ttlMs === undefined ? undefined : fromMillis(checkInteger('ttlMs', ttlMs, 0, Number.MAX_SAFE_INTEGER)),
+    priority: priority === undefined ? undefined : checkInteger('priority', priority, 0, 9),
+    messageId: text('messageId', record.messageId),
+    subject: text('subject', record.subject),
+    replyTo: text('replyTo', record.replyTo),
+  };
+  return { message, bytes };
+}
+
+export function fromApi(topic: string, { partition, offset, appendTime, record }: StoredRecord__Output): ReceivedRecord {
+  const { key = null, value = null, headers, eventTime, priority, messageId, subject, replyTo } = record!;
+  return {
+    topic, partition, offset, key, value, priority, messageId, subject, replyTo,
+    headers: headers.map((header) => [header.name, header.noValue ? null : header.value]),
+    eventTime: new Date(toMillis(eventTime)),
+    appendTime: new Date(toMillis(appendTime)),
+  };
+}
+
+export function startAt(start: Start | number = 'earliest'): ApiStart {
+  if (start === 'earliest' || start === 'latest') return { [start]: true };
+  if (start instanceof Date) return { time: fromMillis(start) };
+  if (typeof start === 'number') return { offset: checkInteger('start', start, 0, Number.MAX_SAFE_INTEGER) };
+  throw new TypeError("start must be 'earliest', 'latest', a Date or an offset");
+}
+
+export function reportDeleted(deleted: DeletedRecords, { onDeleted }: ReceiveOptions): void {
+  if (onDeleted) return onDeleted(deleted);
+  throw new HoldfastError('RECORDS_DELETED', `give onDeleted to continue: the offsets ${deleted.fromOffset} to ${deleted.untilOffset - 1}`
+    + ` of ${deleted.topic}/${deleted.partition} were deleted before they were read`);
+}
