@@ -1,0 +1,76 @@
+"""Records and positions, as applications see them."""
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import Literal, NamedTuple
+
+from ._api import Message, seconds
+
+Data = bytes | bytearray | memoryview | str | None
+Headers = Mapping[str, Data] | Iterable[tuple[str, Data]]
+Start = Literal["earliest", "latest"] | datetime
+
+
+class Record(NamedTuple):
+    """A stored record. Its times are seconds since 1970."""
+
+    topic: str
+    partition: int
+    offset: int
+    key: bytes | None
+    value: bytes | None
+    headers: list[tuple[str, bytes | None]]
+    event_time: float
+    append_time: float
+    message_id: str
+    subject: str
+    reply_to: str
+
+
+class DeletedRecords(NamedTuple):
+    """Retention or a trim has deleted these offsets before they were read. `until_offset` is not one of them."""
+
+    topic: str
+    partition: int
+    from_offset: int
+    until_offset: int
+
+
+def to_record(topic: str, stored: Message) -> Record:
+    record = stored.record
+    headers = record.headers
+    return Record(
+        topic,
+        stored.partition,
+        stored.offset,
+        record.key or (b"" if record.HasField("key") else None),
+        record.value or (b"" if record.HasField("value") else None),
+        [(header.name, None if header.no_value else header.value) for header in headers] if headers else [],
+        seconds(record.event_time),
+        seconds(stored.append_time),
+        record.message_id,
+        record.subject,
+        record.reply_to,
+    )
+
+
+def to_bytes(data: Data) -> bytes | None:
+    if data is None or isinstance(data, bytes):
+        return data
+    if isinstance(data, str):
+        return data.encode()
+    if isinstance(data, bytearray | memoryview):
+        return bytes(data)
+    raise TypeError(f"keys, values and headers are bytes, str or None, not {type(data).__name__}")
+
+
+def to_start(start: Start | int) -> dict[str, object]:
+    if isinstance(start, datetime | int):
+        return {"time" if isinstance(start, datetime) else "offset": start}
+    if start not in ("earliest", "latest"):
+        raise ValueError(f"start must be 'earliest', 'latest' or a datetime, not {start!r}")
+    return {start: True}
+
+
+def new_group(start: Start, create: bool | Mapping[str, object]) -> dict[str, object] | None:
+    return None if create is False else {"start": to_start(start), **({} if create is True else create)}

@@ -1,0 +1,75 @@
+from concurrent.futures import ThreadPoolExecutor
+
+from support import PATIENCE, WithTopic, until
+
+
+def next_job(worker):
+    return next(worker.jobs(idle_timeout=PATIENCE))
+
+
+class WorkerTest(WithTopic):
+    def worker(self, client=None, **options):
+        return (client or self.client).worker(self.topic, self.group, create={"retry_delay": 0.01}, **options)
+
+    def test_settles_in_each_way(self):
+        self.produce([7])
+        with self.worker() as worker:
+            next_job(worker).release()
+            next_job(worker).retry("busy", delay=0)
+            with self.assertRaises(KeyError), next_job(worker):
+                raise KeyError
+            with next_job(worker) as job:
+                job.reject("bad")
+            with self.fails("LEASE_LOST"):
+                job.accept()
+
+        self.assertEqual((job.delivery_count, job.failure_count), (4, 2))
+        self.topic = f"{self.topic}.{self.group}.dlq"
+        until(lambda: self.client.topics.list(self.topic) and self.stored())
+        self.assertEqual(self.stored()[0].value, b"7")
+
+    def test_fails_the_job_in_hand_and_releases_the_others(self):
+        self.produce(range(3))
+        with self.assertRaises(KeyError), self.worker(prefetch=3, lease=3600) as worker:
+            next_job(worker).accept()
+            next_job(worker)
+            raise KeyError
+
+        jobs = self.worker().jobs(limit=2, idle_timeout=PATIENCE)
+        self.assertEqual({job.record.value: job.failure_count for job in jobs}, {b"1": 1, b"2": 0})
+
+    def test_keeps_a_lease_alive_through_a_broken_connection(self):
+        self.produce([0])
+        for lease in 1, 4, 16:  # a busy machine can miss a short lease
+            relay, self.group = self.relay(), f"lease-{lease}"
+            job = next_job(self.worker(self.connect(relay.address), lease=lease))
+            rival = self.worker()
+            taken = list(rival.jobs(limit=1, idle_timeout=lease))
+            relay.cut()
+            if not taken + list(rival.jobs(limit=1, idle_timeout=2 * lease)):
+                return job.release()
+        self.fail("another worker got the job")
+
+    def test_reports_a_lost_lease(self):
+        self.produce([0])
+        relay = self.relay()
+        job = next_job(self.worker(self.connect(relay.address), lease=1))
+        relay.kill()
+        next_job(self.worker())
+        relay.is_down = False
+
+        with self.fails("LEASE_LOST"):
+            job.reject()
+
+    def test_serves_several_threads(self):
+        self.produce(range(40))
+        done = []
+
+        def work(worker):
+            for job in worker.jobs(limit=10, idle_timeout=PATIENCE):
+                with job:
+                    done.append(int(job.record.value))
+
+        with self.worker(prefetch=3) as worker, ThreadPoolExecutor(4) as threads:
+            list(threads.map(work, [worker] * 4))
+        self.assertEqual(sorted(done), list(range(40)))
