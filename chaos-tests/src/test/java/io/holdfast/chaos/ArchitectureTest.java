@@ -388,6 +388,7 @@ class ArchitectureTest {
                 "consumer",
                 "schedule",
                 "admin",
+                "records",
                 "log",
                 "deletion",
                 "transaction",

@@ -3,6 +3,7 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -25,7 +26,9 @@ import io.holdfast.client.User;
 import io.holdfast.client.UserLimits;
 import io.holdfast.client.UserUpdate;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.ProduceRequest;
 import io.holdfast.v1.ReadLastValuesRequest;
+import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
@@ -99,18 +102,8 @@ class UserLimitsIT extends HealthyCluster {
     @Test
     void shouldSlowDownWhoReadsTooManyLastValues() throws IOException {
         timeToSend(client);
-        limited("latest", Action.CONSUME, user -> user.consumeBytesPerSecond(BYTES_PER_SECOND))
-                .close();
-        Metadata login = new Metadata();
-        login.put(
-                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
-                "Bearer " + client.security().createApiKey("latest", "", null).secret());
-        ChannelCredentials tls = TlsChannelCredentials.newBuilder()
-                .trustManager(cluster.certificates().resolve("ca.crt").toFile())
-                .build();
-        ManagedChannel channel = Grpc.newChannelBuilder(cluster.address(1), tls)
-                .intercept(MetadataUtils.newAttachHeadersInterceptor(login))
-                .build();
+        ManagedChannel channel =
+                channelOf("latest", Action.CONSUME, user -> user.consumeBytesPerSecond(BYTES_PER_SECOND));
         ReadLastValuesRequest request = ReadLastValuesRequest.newBuilder()
                 .setPartition(TopicPartition.newBuilder().setTopic("large"))
                 .build();
@@ -121,6 +114,42 @@ class UserLimitsIT extends HealthyCluster {
                                 .withDeadlineAfter(TestCluster.PATIENCE)
                                 .readLastValues(request)
                                 .getRecordsCount())
+                        .isOne();
+            }
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LEAST);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static ManagedChannel channelOf(String user, Action action, Consumer<UserUpdate> limits)
+            throws IOException {
+        limited(user, action, limits).close();
+        Metadata login = new Metadata();
+        login.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Bearer " + client.security().createApiKey(user, "", null).secret());
+        ChannelCredentials tls = TlsChannelCredentials.newBuilder()
+                .trustManager(cluster.certificates().resolve("ca.crt").toFile())
+                .build();
+        return Grpc.newChannelBuilder(cluster.address(1), tls)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(login))
+                .build();
+    }
+
+    @Test
+    void shouldSlowDownWhoProducesTooMuch() throws IOException {
+        ManagedChannel channel =
+                channelOf("producing", Action.PUBLISH, user -> user.publishBytesPerSecond(BYTES_PER_SECOND));
+        ProduceRequest.Builder opening = ProduceRequest.newBuilder().setTopic("large");
+        opening.addRecordsBuilder().setValue(ByteString.copyFrom(new byte[RECORD_BYTES]));
+        try {
+            long began = System.nanoTime();
+            for (int i = 0; i < RECORDS; i++) {
+                assertThat(RecordServiceGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(TestCluster.PATIENCE)
+                                .produce(opening.build())
+                                .getResultsCount())
                         .isOne();
             }
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LEAST);

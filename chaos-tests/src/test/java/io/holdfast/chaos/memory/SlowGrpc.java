@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.v1.Credit;
+import io.holdfast.v1.FollowRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PublishRequest;
@@ -19,6 +20,7 @@ import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamRequest;
 import io.holdfast.v1.ReceiveRequest;
+import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.SubjectServiceGrpc;
 import io.holdfast.v1.SubscribeRequest;
@@ -50,25 +52,32 @@ final class SlowGrpc extends ProtocolClients {
         SubscribeRequest subscribe =
                 SubscribeRequest.newBuilder().addSubjects(topic).build();
         return Map.of(
-                "read", Script.call(address, LogServiceGrpc.getReadMethod(), read(0)),
+                "read",
+                Script.call(address, LogServiceGrpc.getReadMethod(), read(0)),
                 "read stream",
-                        Script.call(
-                                address,
-                                LogServiceGrpc.getReadStreamMethod(),
-                                ReadStreamRequest.newBuilder().setOpen(read(0)).build(),
-                                ReadStreamRequest.newBuilder().setCredit(credit).build()),
+                Script.call(
+                        address,
+                        LogServiceGrpc.getReadStreamMethod(),
+                        ReadStreamRequest.newBuilder().setOpen(read(0)).build(),
+                        ReadStreamRequest.newBuilder().setCredit(credit).build()),
                 "receive",
-                        Script.call(
-                                address,
-                                QueueServiceGrpc.getReceiveMethod(),
-                                ReceiveRequest.newBuilder().setOpen(poll).build(),
-                                ReceiveRequest.newBuilder().setWindow(credit).build()),
-                "subscribe", Script.call(address, SubjectServiceGrpc.getSubscribeMethod(), subscribe),
+                Script.call(
+                        address,
+                        QueueServiceGrpc.getReceiveMethod(),
+                        ReceiveRequest.newBuilder().setOpen(poll).build(),
+                        ReceiveRequest.newBuilder().setWindow(credit).build()),
+                "follow",
+                Script.call(
+                        address,
+                        RecordServiceGrpc.getFollowMethod(),
+                        FollowRequest.newBuilder().setTopic(topic).build()),
+                "subscribe",
+                Script.call(address, SubjectServiceGrpc.getSubscribeMethod(), subscribe),
                 "subscribe live",
-                        Script.call(
-                                address,
-                                SubjectServiceGrpc.getSubscribeMethod(),
-                                subscribe.toBuilder().setLive(true).build()));
+                Script.call(
+                        address,
+                        SubjectServiceGrpc.getSubscribeMethod(),
+                        subscribe.toBuilder().setLive(true).build()));
     }
 
     @Override

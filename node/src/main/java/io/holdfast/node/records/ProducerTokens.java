@@ -3,6 +3,7 @@ package io.holdfast.node.records;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.internal.v1.ProducerToken;
 import io.holdfast.internal.v1.TopicRow;
@@ -55,6 +56,7 @@ final class ProducerTokens {
     }
 
     CompletableFuture<ProducerToken> create(TopicRow topic, long sequence) {
+        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the call Produce");
         return log.newProducerId().handle((id, failure) -> {
             if (failure != null) {
                 throw Errors.ofRead(failure);

@@ -1,0 +1,86 @@
+package io.holdfast.node.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.node.request.ConnectionMemory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class DeliveryWindowTest {
+    private final ConnectionMemory memory = ConnectionMemory.unlimited();
+    private final AtomicLong nanos = new AtomicLong();
+    private final DeliveryWindow window =
+            new DeliveryWindow(0, memory.port(0, 1, 0, false).accept(), nanos::get);
+
+    private int roundTrip() {
+        int room = window.room();
+        window.add(new long[room], room, offset -> {});
+        assertThat(window.room()).isZero();
+        window.acknowledge(window.processed() + room);
+        return room;
+    }
+
+    private void pass(int seconds) {
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+    }
+
+    @Test
+    void shouldDoubleForAFastClientUpToItsLimit() {
+        assertThat(IntStream.range(0, 16).map(i -> roundTrip()).toArray())
+                .startsWith(1, 2, 4, 8)
+                .endsWith(8_192, 10_000, 10_000);
+    }
+
+    @Test
+    void shouldShrinkWhenTheClientBecomesSlow() {
+        IntStream.range(0, 10).forEach(i -> roundTrip());
+
+        pass(2);
+
+        assertThat(window.room()).isOne();
+    }
+
+    @Test
+    void shouldLimitTheBytesOfLargeRecords() {
+        IntStream.range(0, 10).forEach(i -> roundTrip());
+
+        window.add(new long[8], 8 << 20, offset -> {});
+
+        assertThat(window.room()).isZero();
+    }
+
+    @Test
+    void shouldTurnACountIntoTheOffsetsOfPartitions() {
+        Map<String, Long> reached = new HashMap<>();
+        window.add(new long[] {3, 9}, 0, offset -> reached.put("a", offset));
+        window.add(new long[] {40, 45, 46}, 0, offset -> reached.put("b", offset));
+
+        window.acknowledge(3);
+        window.acknowledge(1);
+
+        assertThat(reached).isEqualTo(Map.of("a", 10L, "b", 41L));
+        assertThat(memory.share().used()).isPositive();
+        window.close();
+        assertThat(memory.share().used()).isZero();
+    }
+
+    @Test
+    void shouldCountAStallOnlyWhileTheClientHasRecords() {
+        pass(100);
+        window.add(new long[2], 0, offset -> {});
+        pass(7);
+        assertThat(window.stalled()).hasSeconds(7);
+
+        window.acknowledge(1);
+        pass(2);
+        assertThat(window.stalled()).hasSeconds(2);
+
+        window.acknowledge(2);
+        pass(100);
+        assertThat(window.stalled()).isZero();
+    }
+}
