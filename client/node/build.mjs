@@ -1,4 +1,4 @@
-// Writes the schema and the types of the API to generated, and compiles src to dist.
+// Writes the schema and the types of the API to src/generated, and compiles src to dist.
 import { execFileSync, execSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 
@@ -9,16 +9,18 @@ const files = ['record', 'queue', 'topic'].map((name) => `holdfast/v1/${name}.pr
 if (!existsSync('node_modules/typescript')) {
   execSync('npm ci --prefix . --global=false --include=dev --ignore-scripts --no-audit --no-fund', { stdio: ['ignore', 2, 2] });
 }
-for (const folder of ['dist', 'generated']) rmSync(folder, { recursive: true, force: true });
+for (const folder of ['dist', 'src/generated']) rmSync(folder, { recursive: true, force: true });
 
 /** @param {string} tool @param {string[]} args */
 const run = (tool, ...args) => execFileSync(process.execPath, [`node_modules/${tool}`, ...args], { stdio: 'inherit' });
 
 run('@grpc/proto-loader/build/bin/proto-loader-gen-types.js', ...files, '--longs=Number', '--enums=String', '--defaults',
-  '--includeComments', '--grpcLib=@grpc/grpc-js', '--targetFileExtension=.d.ts', '--outDir=generated', '--includeDirs', ...folders);
+  '--includeComments', '--grpcLib=@grpc/grpc-js', '--outDir=src/generated', '--includeDirs', ...folders);
 
 const root = new (await import('protobufjs')).default.Root();
+/** @type {(origin: string, file: string) => string} */
 root.resolvePath = (_, file) => folders.map((folder) => `${folder}/${file}`).find(existsSync) ?? file;
-writeFileSync('generated/schema.json', JSON.stringify(root.loadSync(files)));
+const schema = JSON.stringify(root.loadSync(files));
+writeFileSync('src/generated/schema.ts', `export const SCHEMA: string = ${JSON.stringify(schema)};\n`);
 
 run('typescript/bin/tsc');

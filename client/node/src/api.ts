@@ -1,10 +1,10 @@
 // The calls of the gRPC API, with their types and codecs.
-import { readFileSync } from 'node:fs';
 import { Enum, type INamespace, Root, Type } from 'protobufjs';
-import type { Duration__Output as Duration } from '../generated/google/protobuf/Duration';
-import type { QueueServiceDefinition } from '../generated/holdfast/v1/QueueService';
-import type { RecordServiceDefinition } from '../generated/holdfast/v1/RecordService';
-import type { TopicServiceDefinition } from '../generated/holdfast/v1/TopicService';
+import type { Duration__Output as Duration } from './generated/google/protobuf/Duration';
+import type { QueueServiceDefinition } from './generated/holdfast/v1/QueueService';
+import type { RecordServiceDefinition } from './generated/holdfast/v1/RecordService';
+import type { TopicServiceDefinition } from './generated/holdfast/v1/TopicService';
+import { SCHEMA } from './generated/schema';
 
 export interface Method<Request, Response> {
   path: string;
@@ -13,7 +13,7 @@ export interface Method<Request, Response> {
   responseDeserialize: (bytes: Buffer) => Response;
 }
 
-const root = Root.fromJSON(JSON.parse(readFileSync(`${__dirname}/../generated/schema.json`, 'utf8')) as INamespace).resolveAll();
+const root = Root.fromJSON(JSON.parse(SCHEMA) as INamespace).resolveAll();
 
 /** The conversions for which build.mjs generates the types. */
 export const CONVERSIONS = { longs: Number, enums: String, defaults: true };
@@ -53,6 +53,12 @@ export function checkMessage(typeName: string, message: unknown): void {
 export function checkNames(object: object, names: readonly string[]): void {
   for (const name in object) {
     if (!names.includes(name)) throw new TypeError(`'${name}' is not one of ${names.join(', ')}`);
+  }
+}
+
+export function checkStrings(values: Record<string, unknown>): void {
+  for (const [name, value] of Object.entries(values)) {
+    if (typeof value !== 'string') throw new TypeError(`${name} must be a string`);
   }
 }
 

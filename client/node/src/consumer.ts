@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ConsumeRequest } from '../generated/holdfast/v1/ConsumeRequest';
-import type { ConsumeResponse__Output as ConsumeResponse } from '../generated/holdfast/v1/ConsumeResponse';
+import type { ConsumeRequest } from './generated/holdfast/v1/ConsumeRequest';
+import type { ConsumeResponse__Output as ConsumeResponse } from './generated/holdfast/v1/ConsumeResponse';
 import { checkInteger, checkNames, fromMillis, RecordService } from './api';
 import type { Cluster } from './cluster';
 import { Receiver } from './receiver';

@@ -1,6 +1,6 @@
 import { status, type StatusObject } from '@grpc/grpc-js';
 import { parse } from 'protobufjs';
-import type { ItemError__Output as ItemError } from '../generated/holdfast/v1/ItemError';
+import type { ItemError__Output as ItemError } from './generated/holdfast/v1/ItemError';
 import { CONVERSIONS, toMillis } from './api';
 
 /** Whether a write that failed has taken effect. */

@@ -1,4 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
+import { checkStrings } from './api';
 import { Cluster } from './cluster';
 import { Consumer, type ConsumerOptions } from './consumer';
 import { Producer, type ProducerOptions } from './producer';
@@ -25,19 +26,23 @@ export class Client implements AsyncDisposable {
   }
 
   producer(topic: string, options: ProducerOptions = {}): Producer {
+    checkStrings({ topic });
     return new Producer(this.#cluster, topic, options);
   }
 
   reader(topic: string, options: ReaderOptions = {}): Reader {
+    checkStrings({ topic });
     return new Reader(this.#cluster, topic, options);
   }
 
   /** @param topics names, or prefixes that end with `*` */
   consumer(topics: string | readonly string[], group: string, options: ConsumerOptions = {}): Consumer {
-    return new Consumer(this.#cluster, group, [topics].flat(), options);
+    checkStrings({ group });
+    return new Consumer(this.#cluster, group, typeof topics === 'string' ? [topics] : [...topics], options);
   }
 
   worker(topic: string, group: string, options: WorkerOptions = {}): Worker {
+    checkStrings({ topic, group });
     return new Worker(this.#cluster, topic, group, options);
   }
 

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { ProduceResult__Output as ProduceResult } from '../generated/holdfast/v1/ProduceResult';
-import type { Record as ApiRecord } from '../generated/holdfast/v1/Record';
+import type { ProduceResult__Output as ProduceResult } from './generated/holdfast/v1/ProduceResult';
+import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
 import { checkInteger, checkNames, RecordService } from './api';
 import { type Cluster, RETRY_DELAY_MS } from './cluster';
 import { Condition } from './condition';

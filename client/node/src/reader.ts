@@ -1,4 +1,4 @@
-import type { ReadConsistency } from '../generated/holdfast/v1/ReadConsistency';
+import type { ReadConsistency } from './generated/holdfast/v1/ReadConsistency';
 import { checkInteger, checkNames, fromMillis, RecordService } from './api';
 import type { Cluster } from './cluster';
 import { Receiver } from './receiver';
@@ -9,7 +9,7 @@ export interface ReaderOptions extends ReceiveOptions {
   start?: Start | number;
   /** Default: all, also those that are added later. */
   partitions?: readonly number[];
-  /** Except with 'leader', the default, the node reads its own replicas. */
+  /** How current the start and the end must be. With 'any', a follower is enough. Default: leader. */
   consistency?: 'leader' | 'any' | { stalenessMaxMs: number };
   /** End after the records that exist at the start. */
   stopAtEnd?: boolean;

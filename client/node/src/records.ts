@@ -1,8 +1,8 @@
 // Records as applications see them, and their conversion from and to the API.
-import type { DeletedRecords__Output } from '../generated/holdfast/v1/DeletedRecords';
-import type { Record as ApiRecord } from '../generated/holdfast/v1/Record';
-import type { Start as ApiStart } from '../generated/holdfast/v1/Start';
-import type { StoredRecord__Output } from '../generated/holdfast/v1/StoredRecord';
+import type { DeletedRecords__Output } from './generated/holdfast/v1/DeletedRecords';
+import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
+import type { Start as ApiStart } from './generated/holdfast/v1/Start';
+import type { StoredRecord__Output } from './generated/holdfast/v1/StoredRecord';
 import { checkInteger, checkNames, fromMillis, toMillis } from './api';
 import { HoldfastError } from './errors';
 
@@ -64,12 +64,16 @@ export function toApi(record: ProducerRecord): { message: ApiRecord; bytes: numb
   };
   // Half of a surrogate pair is not valid UTF-8, and would fail the whole request.
   const text = (name: string, data?: string) => copy(name, data)?.toString();
+  const header = (pair: readonly [string, Bytes]) => {
+    if (typeof pair !== 'object') throw new TypeError('a header is a pair of a name and a value');
+    const [name, value] = pair;
+    return { name: text('the name of a header', name), value: copy(`header ${name}`, value), noValue: value == null || undefined };
+  };
   const { headers, ttlMs, priority } = record;
   const message = {
     key: copy('key', record.key),
     value: copy('value', record.value),
-    headers: headers && [...(Symbol.iterator in headers ? headers : Object.entries(headers))].map(([name, value]) => (
-      { name: text('the name of a header', name), value: copy(`header ${name}`, value), noValue: value == null || undefined })),
+    headers: headers && [...(Symbol.iterator in headers ? headers : Object.entries(headers))].map(header),
     eventTime: fromMillis(record.eventTime),
     deliverAt: fromMillis(record.deliverAt),
     ttl: ttlMs === undefined ? undefined : fromMillis(checkInteger('ttlMs', ttlMs, 0, Number.MAX_SAFE_INTEGER)),

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { Settlement } from '../generated/holdfast/v1/Settlement';
-import type { SettleResponse__Output as SettleResponse } from '../generated/holdfast/v1/SettleResponse';
+import type { Settlement } from './generated/holdfast/v1/Settlement';
+import type { SettleResponse__Output as SettleResponse } from './generated/holdfast/v1/SettleResponse';
 import { QueueService } from './api';
 import { type Cluster, RETRY_DELAY_MS } from './cluster';
 import { fromItem, withOutcome } from './errors';

@@ -1,5 +1,5 @@
-import type { Topic__Output as Topic } from '../generated/holdfast/v1/Topic';
-import type { TopicConfig } from '../generated/holdfast/v1/TopicConfig';
+import type { Topic__Output as Topic } from './generated/holdfast/v1/Topic';
+import type { TopicConfig } from './generated/holdfast/v1/TopicConfig';
 import { checkInteger, checkMessage, TopicService } from './api';
 import type { Cluster } from './cluster';
 import { HoldfastError } from './errors';

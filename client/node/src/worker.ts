@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { Delivery__Output as ApiDelivery } from '../generated/holdfast/v1/Delivery';
-import type { QueueConfig } from '../generated/holdfast/v1/QueueConfig';
-import type { Settlement } from '../generated/holdfast/v1/Settlement';
+import type { Delivery__Output as ApiDelivery } from './generated/holdfast/v1/Delivery';
+import type { QueueConfig } from './generated/holdfast/v1/QueueConfig';
+import type { Settlement } from './generated/holdfast/v1/Settlement';
 import { checkInteger, checkMessage, checkNames, fromMillis, QueueService, toMillis } from './api';
 import type { Cluster } from './cluster';
 import { Condition } from './condition';
