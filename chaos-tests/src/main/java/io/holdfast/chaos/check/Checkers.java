@@ -30,6 +30,7 @@ public final class Checkers {
     private static List<Checker> read(Path history) throws IOException {
         List<Checker> all = List.of(
                 new SendPollChecker(),
+                new KeyOrderChecker(),
                 new QueueChecker(),
                 new ConsumerGroupChecker(),
                 new ScheduleChecker(),

@@ -72,7 +72,7 @@ public record Scenario(
     }
 
     Scenario with(Workload.Maker... workloads) {
-        return with(new Workloads(List.of(workloads), more.protocols()));
+        return with(new Workloads(List.of(workloads), more.protocols(), more.hasRollback()));
     }
 
     private Scenario with(Workloads workloads) {
@@ -81,7 +81,12 @@ public record Scenario(
 
     /** Adds workloads that a short run leaves out. */
     Scenario withProtocols(Workload.Maker... workloads) {
-        return with(new Workloads(more.own(), List.of(workloads)));
+        return with(new Workloads(more.own(), List.of(workloads), more.hasRollback()));
+    }
+
+    /** The script restores a backup, or recovers from a lost majority. */
+    Scenario withRollback() {
+        return with(new Workloads(more.own(), more.protocols(), true));
     }
 
     /** @param lines for the nodes' configuration, in place of {@link #SMALL_LOGS} */

@@ -294,6 +294,7 @@ public final class Scenarios {
                             "backups under load; then all disks are lost, and a new cluster gets the last backup",
                             ProcedureScripts::backUpAndRestore,
                             FILES)
+                    .withRollback()
                     .withProtocols(ALL_PROTOCOLS),
             Scenario.of(
                             "replace-disks",
@@ -306,12 +307,14 @@ public final class Scenarios {
                             "two nodes are lost; the survivor is killed during its recovery, and an old node returns",
                             run -> ProcedureScripts.loseMajority(run, false),
                             FILES)
+                    .withRollback()
                     .withProtocols(ALL_PROTOCOLS),
             Scenario.of(
                             "lost-majority-lag",
                             "the same as lost-majority, but the survivor has missed the last writes",
                             run -> ProcedureScripts.loseMajority(run, true),
                             FILES)
+                    .withRollback()
                     .withProtocols(ALL_PROTOCOLS),
             Scenario.of(
                             "life",
@@ -321,6 +324,7 @@ public final class Scenarios {
                             FILES,
                             Ability.USAGE)
                     .secured()
+                    .withRollback()
                     .with(ObjectArrays.concat(ALL_PROTOCOLS, LogWorkload.of(LogShape.TRIMMED))),
             Scenario.of(
                             "mix",

@@ -7,6 +7,7 @@ import io.holdfast.chaos.workload.LogShape;
 import io.holdfast.chaos.workload.LogWorkload;
 import io.holdfast.chaos.workload.QueueShape;
 import io.holdfast.chaos.workload.QueueWorkload;
+import io.holdfast.chaos.workload.RecordWorkload;
 import io.holdfast.chaos.workload.RegisterWorkload;
 import io.holdfast.chaos.workload.ScheduleWorkload;
 import io.holdfast.chaos.workload.SubjectWorkload;
@@ -21,9 +22,10 @@ import java.util.List;
  *
  * @param own those that the scenario is about, which always run
  * @param protocols those that only {@link Choice#ALL} runs
+ * @param hasRollback whether the cluster can lose acknowledged records, which {@link RecordWorkload} does not excuse
  */
-public record Workloads(List<Maker> own, List<Maker> protocols) {
-    static final Workloads USUAL = new Workloads(List.of(), List.of());
+public record Workloads(List<Maker> own, List<Maker> protocols, boolean hasRollback) {
+    static final Workloads USUAL = new Workloads(List.of(), List.of(), false);
 
     /** Whether a run has the clients of other protocols. */
     public enum Choice {
@@ -43,6 +45,9 @@ public record Workloads(List<Maker> own, List<Maker> protocols) {
                         new TableWorkload(environment, folder, began, seed, clocksAreRight),
                 SubjectWorkload::new,
                 RegisterWorkload::new));
+        if (!hasRollback) {
+            chosen.add(RecordWorkload::new);
+        }
         chosen.addAll(own);
         if (choice == Choice.ALL) {
             chosen.add(KafkaWorkload::new);
