@@ -56,6 +56,11 @@ func fromCall(err error) *Error {
 	switch result.Code() {
 	case codes.Unavailable, codes.Unknown, codes.Canceled:
 		failure.Reason, failure.canRetry = "UNAVAILABLE", isStatus
+	case codes.ResourceExhausted:
+		// The node's gRPC library refuses such a request, and adds no details.
+		if strings.HasPrefix(failure.Message, "gRPC message exceeds maximum size") {
+			failure.Reason, failure.Outcome = "RECORD_TOO_LARGE", NotApplied
+		}
 	case codes.DeadlineExceeded:
 		failure.Reason, failure.canRetry = "DEADLINE_EXPIRED", true
 	}
@@ -64,8 +69,7 @@ func fromCall(err error) *Error {
 		case *errdetails.ErrorInfo:
 			failure.Reason, failure.Outcome = detail.Reason, outcomeOf(detail.Metadata["outcome"])
 		case *errdetails.RetryInfo:
-			delay := detail.RetryDelay
-			failure.canRetry, failure.retryAfter = true, time.Duration(delay.GetSeconds())*time.Second+time.Duration(delay.GetNanos())
+			failure.canRetry, failure.retryAfter = true, detail.RetryDelay.AsDuration()
 		}
 	}
 	return failure

@@ -45,27 +45,26 @@ func (p *Producer) Send(ctx context.Context, records ...*pb.Record) ([]Result, e
 		defer cancel()
 	}
 	results := make([]Result, len(records))
-	for from := 0; from < len(records); {
-		until := from + batchLength(records[from:])
-		p.sendBatch(ctx, records[from:until], results[from:until])
-		from = until
+	from, bytes := 0, 0
+	for i, record := range records {
+		// A string that is not UTF-8 would fail the whole request.
+		encoded, err := proto.Marshal(record)
+		if err != nil {
+			results[i].Err = &Error{Reason: "INVALID_REQUEST", Message: err.Error(), Outcome: NotApplied}
+		}
+		size := len(encoded) + overheadBytes*(1+len(record.GetHeaders()))
+		if bytes += size; bytes > requestBytes {
+			p.sendBatch(ctx, records[from:i], results[from:i])
+			from, bytes = i, size
+		}
 	}
+	p.sendBatch(ctx, records[from:], results[from:])
 	for _, result := range results {
 		if result.Err != nil {
 			return results, result.Err
 		}
 	}
 	return results, nil
-}
-
-func batchLength(records []*pb.Record) int {
-	bytes := 0
-	for i, record := range records {
-		if bytes += proto.Size(record) + overheadBytes*(1+len(record.GetHeaders())); bytes > requestBytes && i > 0 {
-			return i
-		}
-	}
-	return len(records)
 }
 
 func (p *Producer) sendBatch(ctx context.Context, records []*pb.Record, results []Result) {

@@ -60,6 +60,8 @@ export function fromStatus({ code, details: message, metadata }: StatusObject): 
     const retryAfterMs = retry || RETRIED.includes(code) ? toMillis(retry?.retryDelay ?? null) : undefined;
     return new HoldfastError(info.reason, message, outcomeOf(info.metadata.outcome), retryAfterMs, info.metadata);
   }
+  // The node's gRPC library refuses such a request, and adds no details.
+  if (message.startsWith('gRPC message exceeds maximum size')) return new HoldfastError('RECORD_TOO_LARGE', `send less: ${message}`);
   if (code === status.UNIMPLEMENTED) return new HoldfastError('UNIMPLEMENTED', `upgrade the cluster: ${message}`);
   // grpc-js reports some broken connections as INTERNAL.
   if (!RETRIED.includes(code) && code !== status.INTERNAL) return new HoldfastError(status[code], message, 'UNKNOWN');

@@ -26,7 +26,7 @@ export interface ProducerRecord {
   replyTo?: string;
 }
 
-export interface ReceivedRecord extends Pick<ProducerRecord, 'priority' | 'messageId' | 'subject' | 'replyTo'> {
+export interface ReceivedRecord extends Pick<ProducerRecord, 'subject' | 'replyTo'> {
   topic: string;
   partition: number;
   offset: number;
@@ -86,9 +86,9 @@ export function toApi(record: ProducerRecord): { message: ApiRecord; bytes: numb
 }
 
 export function fromApi(topic: string, { partition, offset, appendTime, record }: StoredRecord__Output): ReceivedRecord {
-  const { key = null, value = null, headers, eventTime, priority, messageId, subject, replyTo } = record!;
+  const { key = null, value = null, headers, eventTime, subject, replyTo } = record!;
   return {
-    topic, partition, offset, key, value, priority, messageId, subject, replyTo,
+    topic, partition, offset, key, value, subject, replyTo,
     headers: headers.map((header) => [header.name, header.noValue ? null : header.value]),
     eventTime: new Date(toMillis(eventTime)),
     appendTime: new Date(toMillis(appendTime)),

@@ -1,0 +1,91 @@
+// Also needs the user billing without permissions, and its BILLING_PASSWORD and BILLING_KEY.
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { test } from 'node:test';
+import { Client } from 'holdfast-client';
+import { ADDRESS, connect, newProxy, newTopic } from './cluster.mjs';
+
+const { HOLDFAST_CERTIFICATES, BILLING_PASSWORD, BILLING_KEY } = process.env;
+const AS_BILLING = { reason: 'PERMISSION_DENIED', message: /billing/ };
+
+const asOnWindows = (text) => `\ufeff${text.replaceAll('\n', '\r\n')}`;
+
+function folderWithAuthority(t) {
+  const folder = mkdtempSync(`${tmpdir()}/holdfast é-`);
+  t.after(() => rmSync(folder, { recursive: true }));
+  writeFileSync(`${folder}/ca.crt`, asOnWindows(readFileSync(`${HOLDFAST_CERTIFICATES}/ca.crt`, 'utf8')));
+  return folder;
+}
+
+function setVariables(t, variables) {
+  const before = process.env;
+  process.env = variables;
+  t.after(() => (process.env = before));
+}
+
+test('is the same for import and require', () => {
+  assert.equal(createRequire(import.meta.url)('holdfast-client').Client, Client);
+});
+
+test('administers topics', async (t) => {
+  const { client: { topics }, topic } = await newTopic(t, [], { retainFor: { seconds: 60 }, retainBytes: 2 ** 40 });
+
+  await assert.rejects(topics.create(topic), { reason: 'TOPIC_EXISTS', outcome: 'NOT_APPLIED' });
+  assert.equal((await topics.ensure(topic)).config.retainFor.seconds, 60);
+  const { config } = await topics.update(topic, { partitions: 2, retainFor: null, retainBytes: undefined });
+  assert.deepEqual([config.partitions, config.retainFor, config.retainBytes], [2, null, 2 ** 40]);
+  assert.deepEqual((await topics.list(topic)).map(({ name }) => name), [topic]);
+  await topics.delete(topic);
+  await assert.rejects(topics.delete(topic), { reason: 'TOPIC_NOT_FOUND' });
+});
+
+test('refuses wrong options', async (t) => {
+  for (const options of ['', 'host', 'host:0', 'http://host:1', { address: ADDRESS }, { user: 'anna' }, { addresses: ADDRESS, context: 'a' },
+    { certificates: `${HOLDFAST_CERTIFICATES}/missing` }]) {
+    assert.throws(() => new Client(options), TypeError);
+  }
+  for (const config of [3, { partition: 3 }, { partitions: 1.5 }, { retainFor: 60 }, { retainFor: { days: 1 } }, { settled: 'keep' }]) {
+    await assert.rejects(connect(t).topics.create('never', config), /TypeError|RangeError/);
+  }
+  assert.throws(() => connect(t).consumer('orders', { group: 'billing' }), /group must be a string/);
+});
+
+test('logs in with a password, a key or a token', async (t) => {
+  const certificates = folderWithAuthority(t);
+  const create = (login) => connect(t, { certificates, ...login }).topics.create('forbidden');
+
+  for (const login of [{ user: 'billing', password: BILLING_PASSWORD }, { apiKey: `${BILLING_KEY}\n` }, { token: async () => BILLING_KEY }]) {
+    await assert.rejects(create(login), AS_BILLING);
+  }
+  for (const login of [{}, { user: 'billing', password: 'wrong' }, { token: () => assert.fail() }]) {
+    await assert.rejects(create(login), { reason: 'UNAUTHENTICATED', outcome: 'NOT_APPLIED' });
+  }
+});
+
+test('refuses a certificate for another IP address', async (t) => {
+  const proxy = await newProxy(t, '127.0.0.222');
+
+  await assert.rejects(connect(t, { addresses: proxy.address, requestTimeoutMs: 1 }).topics.list(), /127.0.0.222 is not in the cert's list/);
+});
+
+test('says that a secured cluster needs certificates', async (t) => {
+  setVariables(t, {});
+
+  await assert.rejects(connect(t, { addresses: ADDRESS, requestTimeoutMs: 1 }).topics.list(), /needs certificates/);
+});
+
+test('reads contexts as an editor saves them', async (t) => {
+  const folder = folderWithAuthority(t);
+  mkdirSync(`${folder}/holdfast`);
+  setVariables(t, { XDG_CONFIG_HOME: folder, HOLDFAST_PASSWORD: BILLING_PASSWORD });
+  const text = `current=a.b \n# comment\na.b.address=${ADDRESS.replace(':', '\\:')}\na.b.certificates = ${folder}\na.b.user=billing`;
+
+  for (const encoding of ['utf8', 'utf16le']) {
+    writeFileSync(`${folder}/holdfast/contexts.properties`, asOnWindows(text), encoding);
+    await assert.rejects(connect(t).topics.create('forbidden'), AS_BILLING);
+  }
+  assert.throws(() => new Client({ context: 'other' }), /no context 'other'/);
+  await assert.rejects(connect(t, { addresses: ADDRESS, certificates: folder }).topics.list(), { reason: 'UNAUTHENTICATED' });
+});
