@@ -22,7 +22,6 @@ class Record(NamedTuple):
     headers: list[tuple[str, bytes | None]]
     event_time: float
     append_time: float
-    message_id: str
     subject: str
     reply_to: str
 
@@ -48,7 +47,6 @@ def to_record(topic: str, stored: Message) -> Record:
         [(header.name, None if header.no_value else header.value) for header in headers] if headers else [],
         seconds(record.event_time),
         seconds(stored.append_time),
-        record.message_id,
         record.subject,
         record.reply_to,
     )

@@ -1,0 +1,140 @@
+package io.holdfast.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.holdfast.client.Permission;
+import io.holdfast.testing.HoldfastExtension;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Installs the wheel of the Python package. Runs its tests and examples on a secured node, and its guide on a plain one. */
+class PythonClientIT extends HealthyCluster {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    /** Debian's Python has the oldest versions of grpcio and protobuf that the package supports. */
+    private static final String OLDEST = "/usr/bin/python3";
+
+    private static final String NEWEST = "/opt/holdfast-ci/python/bin/python";
+    private static final String PASSWORD = "correct:horse:battery";
+
+    @RegisterExtension
+    static final HoldfastExtension PLAIN = new HoldfastExtension();
+
+    @TempDir
+    static Path installed;
+
+    @TempDir
+    Path folder;
+
+    private DocumentedShell shell;
+
+    @BeforeAll
+    static void start() throws Exception {
+        shareSecured(1, List.of());
+        client.topics().create("invoices", 1, 1);
+        client.topics().create("salaries", 1, 1);
+        client.security().createUser("billing", PASSWORD, List.of());
+        client.security()
+                .grant(List.of(new Permission(
+                        "billing", Permission.Action.DESCRIBE, Permission.ResourceType.TOPIC, "invoices")));
+        try (DocumentedShell installer = new DocumentedShell(installed)) {
+            assumeTrue(
+                    installer
+                                    .start(OLDEST + " -c 'import grpc, google.protobuf, pip'")
+                                    .process()
+                                    .waitFor()
+                            == 0,
+                    "needs Python: apt-get install python3-grpcio python3-protobuf python3-pip");
+            installer.run(quoted("client/python/pack.sh") + " .");
+            installer.run(OLDEST + " -m pip install --no-index --no-deps --target site *.whl");
+        }
+    }
+
+    @BeforeEach
+    void prepareShell() throws Exception {
+        shell = new DocumentedShell(folder);
+        shell.run("export PYTHONPATH=" + installed.resolve("site"));
+    }
+
+    @AfterEach
+    void closeShell() {
+        shell.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OLDEST, NEWEST})
+    void shouldPassItsTests(String python) throws Exception {
+        assumeTrue(Files.exists(Path.of(python)), "needs " + python + ": run .ci/install");
+        shell.run("export HOLDFAST_ADDRESS=" + cluster.address(1));
+        shell.run("export HOLDFAST_CERTIFICATES=" + cluster.certificates().resolve("admin"));
+        shell.run("export BILLING_PASSWORD=" + PASSWORD);
+        shell.run("export BILLING_KEY="
+                + client.security().createApiKey("billing", "for a test", null).secret());
+
+        assertThat(shell.run(python + " -m unittest discover -v -s " + quoted("client/python/tests")))
+                .containsPattern("Ran [1-9]\\d+ tests")
+                .doesNotContain("Exception in thread");
+    }
+
+    @Test
+    void shouldRunTheExamplesInAContextOfTheCommandLine() throws Exception {
+        shell.run("holdfast context add test --address %s --certificates %s"
+                .formatted(cluster.address(1), cluster.certificates().resolve("admin")));
+
+        assertThat(shell.run(OLDEST + " " + quoted("examples/python/orders_asyncio.py"))
+                        .lines())
+                .filteredOn(line -> line.matches("order \\d"))
+                .hasSize(10)
+                .doesNotHaveDuplicates();
+        assertThat(shell.run(OLDEST + " " + quoted("examples/python/orders.py")).lines())
+                .filteredOn(line -> line.matches("customer-\\d order \\d"))
+                .hasSize(10);
+    }
+
+    @Test
+    void shouldRunTheGuideBesideGeneratedStubs() throws Exception {
+        assumeTrue(
+                shell.start("command -v grpc_python_plugin").process().waitFor() == 0,
+                "needs protoc: apt-get install protobuf-compiler-grpc libprotobuf-dev");
+        shell.run(quoted("examples/python/make-stubs.sh") + " app");
+        shell.run("export HOLDFAST_ADDRESS=" + PLAIN.address());
+        String program = String.join("\n", find("(?s)```python\n(.*?)```", "docs/guide/python.md"));
+        Files.writeString(folder.resolve("app/guide.py"), "import holdfast.v1.record_pb2\n" + program);
+
+        assertThat(shell.run(OLDEST + " app/guide.py").lines())
+                .containsSubsequence(find("# prints (.*)", "docs/guide/python.md"));
+    }
+
+    @Test
+    void shouldHaveTypesAndTheVersionOfTheProject() throws IOException {
+        String version = find("<version>([\\d.]+)", "pom.xml").get(0);
+
+        assertThat(installed.resolve("holdfast_client-" + version + "-py3-none-any.whl"))
+                .as("the version in pyproject.toml")
+                .exists();
+        assertThat(installed.resolve("site/holdfast_client/py.typed")).exists();
+    }
+
+    private static List<String> find(String pattern, String file) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(ROOT.resolve(file)))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    private static String quoted(String file) {
+        return "'" + ROOT.resolve(file) + "'";
+    }
+}
