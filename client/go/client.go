@@ -5,6 +5,7 @@ package holdfast
 import (
 	"context"
 	"fmt"
+	"math/rand"
 	"net"
 	"strconv"
 	"strings"
@@ -61,6 +62,7 @@ func NewClient(config Config) (*Client, error) {
 		}
 		client.nodes = append(client.nodes, node)
 	}
+	client.current.Store(rand.New(rand.NewSource(time.Now().UnixNano())).Int31n(int32(len(client.nodes))))
 	return client, nil
 }
 

@@ -126,10 +126,41 @@ func TestWorkerExtendsRetriesAndRejects(t *testing.T) {
 	expect(t, []any{group.Partitions[0].Dead, group.Partitions[0].Leased}, "[1 0]")
 }
 
-func TestLogsIn(t *testing.T) {
+func TestRenewsTheLoginOfAStream(t *testing.T) {
+	client, topic := newTopic(t, "a")
+	security := pb.NewSecurityServiceClient(client)
+	key := must(security.CreateApiKey(background, &pb.CreateApiKeyRequest{User: "admin"}))
+	logins := 0
+	login := func(ctx context.Context) (string, error) {
+		if logins++; logins == 2 {
+			return "", errors.New("the provider is down")
+		} else if logins == 3 {
+			key = must(security.CreateApiKey(ctx, &pb.CreateApiKeyRequest{User: "admin"}))
+			must(client.NewProducer(topic).Send(ctx, records("b")...))
+		}
+		return Bearer(key.Secret)(ctx)
+	}
+	var values []string
+
+	err := connect(t, Config{Certificates: folderWithAuthority(t), Login: login}).Read(background, &pb.FollowRequest{Topic: topic},
+		onValue(func(value string) error {
+			values = append(values, value)
+			_, err := security.DeleteApiKey(background, &pb.DeleteApiKeyRequest{User: "admin", KeyId: key.ApiKey.KeyId})
+			return err
+		}))
+
+	expect(t, []any{values, HasReason(err, "UNAUTHENTICATED")}, "[[a b] true]")
+}
+
+func folderWithAuthority(t *testing.T) string {
 	folder := t.TempDir()
 	authority := string(must(readPEM(variable("CERTIFICATES"), "ca.crt")))
 	expect(t, os.WriteFile(filepath.Join(folder, "ca.crt"), []byte("\uFEFF"+strings.ReplaceAll(authority, "\n", "\r\n")), 0o600), "<nil>")
+	return folder
+}
+
+func TestLogsIn(t *testing.T) {
+	folder := folderWithAuthority(t)
 	reason := func() string {
 		return connect(t, Config{Certificates: folder}).EnsureTopic(background, "forbidden", nil).(*Error).Reason
 	}
@@ -145,7 +176,8 @@ func TestLogsIn(t *testing.T) {
 }
 
 func TestRefusesAWrongConfig(t *testing.T) {
-	for _, config := range []Config{{Addresses: "host"}, {Addresses: "host:0"}, {Addresses: "http://host:1"}, {Certificates: t.TempDir()}} {
+	t.Setenv("HOLDFAST_CERTIFICATES", "")
+	for _, config := range []Config{{Login: Bearer("key")}, {Addresses: "host"}, {Addresses: "host:0"}, {Addresses: "http://host:1"}, {Certificates: t.TempDir()}} {
 		if _, err := NewClient(config); err == nil {
 			t.Errorf("accepted %+v", config)
 		}
@@ -168,6 +200,7 @@ func expect(t *testing.T, got any, want string) {
 
 func connect(t *testing.T, config Config) *Client {
 	client := must(NewClient(config))
+	client.current.Store(0)
 	t.Cleanup(client.Close)
 	return client
 }

@@ -31,7 +31,7 @@ type Config struct {
 	OnRetry func(error)
 }
 
-// Login returns the header "authorization". The client calls it before each request.
+// Login returns the header "authorization". The client calls it before each request, and again after an error.
 type Login func(context.Context) (string, error)
 
 // Password logs in as a user.
@@ -70,6 +70,9 @@ func (c *Config) fillDefaults() error {
 		c.Login = Password(user, password)
 	case key != "":
 		c.Login = Bearer(key)
+	}
+	if c.Login != nil && c.Certificates == "" {
+		return errors.New("set Certificates, too: credentials are sent only over encrypted connections")
 	}
 	return nil
 }

@@ -49,7 +49,8 @@ func (l link) logIn(ctx context.Context) (context.Context, error) {
 	}
 	header, err := l.login(ctx)
 	if err != nil {
-		return nil, &Error{Reason: "UNAUTHENTICATED", Message: "cannot get the credentials: " + err.Error(), Outcome: NotApplied, cause: err}
+		return nil, &Error{Reason: "UNAUTHENTICATED", Message: "cannot get the credentials: " + err.Error(), Outcome: NotApplied,
+			canRetry: true, retryAfter: retryDelayMax, cause: err}
 	}
 	return metadata.AppendToOutgoingContext(ctx, "authorization", header), nil
 }

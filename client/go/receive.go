@@ -165,8 +165,16 @@ func (m *member) leaveAfter(ctx, streamCtx context.Context, cancel func()) {
 func (c *Client) keepOpen(ctx context.Context, attempt func(node link, opened func()) error) error {
 	began, wasOpen := time.Now(), false
 	err := c.retry(ctx, func(node link) error {
-		err := attempt(node, func() { wasOpen = true })
-		if err != nil && !wasOpen && time.Since(began) > c.config.RequestTimeout {
+		hasWorked := false
+		err := attempt(node, func() { wasOpen, hasWorked = true, true })
+		if err == nil {
+			return nil
+		}
+		if failure := fromCall(err); hasWorked && failure.Reason == "UNAUTHENTICATED" {
+			failure.canRetry = true // the token has expired, and Login may have a new one
+			return failure
+		}
+		if !wasOpen && time.Since(began) > c.config.RequestTimeout {
 			return c.giveUp(node, err)
 		}
 		return err

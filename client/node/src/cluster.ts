@@ -24,13 +24,14 @@ export class Cluster {
   readonly timeoutMs: number;
   readonly #settings: Settings;
   readonly #connections: Connection[];
-  #current = 0;
+  #current: number;
   #isClosed = false;
 
   constructor(private readonly options: ClientOptions) {
     this.#settings = findSettings(options);
     this.timeoutMs = checkInteger('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1);
     this.#connections = this.#settings.addresses.map((address) => new Connection(address, this.#settings.certificates));
+    this.#current = Math.floor(Math.random() * this.#connections.length);
   }
 
   /** Calls `request` for each attempt that has a connection. */
@@ -63,9 +64,10 @@ export class Cluster {
         for (let response = opening; response; response = await stream.read(signal)) yield [response, stream];
         if (signal.aborted || (canEnd && !stream.failure)) return;
         const failure = stream.failure ?? unavailable('the node has ended the stream');
-        if (failure.retryAfterMs === undefined) throw failure;
+        // A token can expire while the stream is open.
+        if (failure.retryAfterMs === undefined && failure.reason !== 'UNAUTHENTICATED') throw failure;
         this.#leave(node);
-        await this.#pause(failure, Math.max(failure.retryAfterMs, RETRY_DELAY_MS), signal);
+        await this.#pause(failure, Math.max(failure.retryAfterMs ?? 0, RETRY_DELAY_MS), signal);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -75,7 +77,7 @@ export class Cluster {
   async #retry<T>(patience: Patience, attempt: (channel: Client, metadata: Metadata, timeoutMs: number) => Promise<T>): Promise<T> {
     const { deadline = performance.now() + this.timeoutMs, attemptMs = SILENCE_MAX_MS, signal } = patience;
     let mayBeApplied = false;
-    for (let failures = 0; ; failures++) {
+    for (let failures = 0, renewals = 0; ; failures++) {
       const node = this.#current;
       try {
         if (this.#isClosed) throw new HoldfastError('CLOSED', 'the client is closed');
@@ -84,11 +86,12 @@ export class Cluster {
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error;
         const failure = mayBeApplied && error.outcome === 'NOT_APPLIED' ? withOutcome(error, 'UNKNOWN') : error;
-        if (error.retryAfterMs === undefined) throw failure;
+        const mayHaveExpired = error.reason === 'UNAUTHENTICATED' && typeof this.#settings.authorization === 'function';
+        if (error.retryAfterMs === undefined && (!mayHaveExpired || renewals++ > 0)) throw failure;
         mayBeApplied ||= error.outcome !== 'NOT_APPLIED';
         this.#leave(node);
         const backoffMs = Math.min(failures * RETRY_DELAY_MS, RETRY_DELAY_MAX_MS) * (0.5 + Math.random() / 2);
-        const [delayMs, leftMs] = [Math.max(error.retryAfterMs, backoffMs), deadline - performance.now()];
+        const [delayMs, leftMs] = [Math.max(error.retryAfterMs ?? 0, backoffMs), deadline - performance.now()];
         if (leftMs > 0) await this.#pause(error, Math.min(delayMs, leftMs), signal);
         if (delayMs >= leftMs || signal?.aborted) throw failure;
       }
@@ -97,10 +100,11 @@ export class Cluster {
 
   async #login(): Promise<Metadata> {
     const metadata = new Metadata();
+    const { authorization } = this.#settings;
     try {
-      if (this.#settings.authorization) metadata.set('authorization', await this.#settings.authorization());
+      if (authorization) metadata.set('authorization', typeof authorization === 'string' ? authorization : await authorization());
     } catch (cause) {
-      throw Object.assign(new HoldfastError('UNAUTHENTICATED', `cannot get the credentials: ${String(cause)}`), { cause });
+      throw new HoldfastError('UNAUTHENTICATED', `cannot get a token: ${String(cause)}`, 'NOT_APPLIED', RETRY_DELAY_MAX_MS);
     }
     return metadata;
   }

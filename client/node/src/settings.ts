@@ -17,7 +17,7 @@ export interface ClientOptions {
   user?: string;
   password?: string;
   apiKey?: string;
-  /** A token of your identity provider. The client calls a function before each request. */
+  /** A token of your identity provider. The client calls a function before each request, and again after an exception. */
   token?: string | (() => string | Promise<string>);
   /** For a request with all its retries, and for the start of a reader, consumer or worker. Default: 30 s. */
   requestTimeoutMs?: number;
@@ -28,7 +28,7 @@ export interface ClientOptions {
 export interface Settings {
   addresses: string[];
   certificates?: string;
-  authorization?: () => string | Promise<string>;
+  authorization?: string | (() => Promise<string>);
 }
 
 const CONTEXTS_BYTES_MAX = 1 << 20;
@@ -39,11 +39,10 @@ export function findSettings(options: ClientOptions): Settings {
   checkNames(options, ['addresses', 'context', 'certificates', 'user', 'password', 'apiKey', 'token', 'requestTimeoutMs', 'onRetry']);
   const context = findContext(options);
   const addresses = String(options.addresses ?? context.address ?? variable('ADDRESS') ?? '127.0.0.1:7400');
-  return {
-    addresses: addresses.trim().replace(/,$/, '').split(/\s*,\s*/),
-    certificates: options.certificates ?? variable('CERTIFICATES') ?? context.certificates,
-    authorization: findLogin(options, context.user),
-  };
+  const certificates = options.certificates ?? variable('CERTIFICATES') ?? context.certificates;
+  const authorization = findLogin(options, context.user);
+  if (authorization && !certificates) throw new TypeError('set certificates, too: credentials are sent only over encrypted connections');
+  return { addresses: addresses.trim().replace(/,$/, '').split(/\s*,\s*/), certificates, authorization };
 }
 
 /** None if an address is given, because certificates are valid for one cluster only. */
@@ -70,16 +69,17 @@ function findLogin(options: ClientOptions, contextUser?: string): Settings['auth
     const password = options.password ?? variable('PASSWORD');
     if (password === undefined) throw new TypeError(`give the password of user '${user}', or set HOLDFAST_PASSWORD`);
     if (user.includes(':')) throw new TypeError(`the name of a user cannot contain a colon: '${user}'`);
-    return () => `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+    return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
   }
   if (options.password) throw new TypeError('a password needs a user');
   const secret = given ?? variable('API_KEY');
-  return secret === undefined ? undefined : async () => {
-    const text = (typeof secret === 'string' ? secret : await secret()).trim();
-    // The error of grpc-js would show the secret.
-    if (!/^[!-~]+$/.test(text)) throw new TypeError('an API key or token has only letters, digits and punctuation');
-    return `Bearer ${text}`;
-  };
+  return typeof secret === 'function' ? async () => bearer(await secret()) : secret && bearer(secret);
+}
+
+function bearer(secret: string): string {
+  // The error of grpc-js would show the secret.
+  if (!/^[!-~]+$/.test(secret.trim())) throw new TypeError('an API key or token has only letters, digits and punctuation');
+  return `Bearer ${secret.trim()}`;
 }
 
 export function readCertificates(folder: string): SecureContext {

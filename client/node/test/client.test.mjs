@@ -4,8 +4,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { Server, ServerCredentials, status } from '@grpc/grpc-js';
 import { Client } from 'holdfast-client';
-import { ADDRESS, connect, newProxy, newTopic } from './cluster.mjs';
+import { ADDRESS, collect, connect, newProxy, newTopic } from './cluster.mjs';
 
 const { HOLDFAST_CERTIFICATES, BILLING_PASSWORD, BILLING_KEY } = process.env;
 const AS_BILLING = { reason: 'PERMISSION_DENIED', message: /billing/ };
@@ -56,10 +58,11 @@ test('logs in with a password, a key or a token', async (t) => {
   const certificates = folderWithAuthority(t);
   const create = (login) => connect(t, { certificates, ...login }).topics.create('forbidden');
 
-  for (const login of [{ user: 'billing', password: BILLING_PASSWORD }, { apiKey: `${BILLING_KEY}\n` }, { token: async () => BILLING_KEY }]) {
+  const tokens = [() => assert.fail(), () => 'expired', () => BILLING_KEY];
+  for (const login of [{ user: 'billing', password: BILLING_PASSWORD }, { apiKey: `${BILLING_KEY}\n` }, { token: async () => tokens.shift()() }]) {
     await assert.rejects(create(login), AS_BILLING);
   }
-  for (const login of [{}, { user: 'billing', password: 'wrong' }, { token: () => assert.fail() }]) {
+  for (const login of [{}, { user: 'billing', password: 'wrong' }, { token: () => 'wrong' }, { token: () => assert.fail(), requestTimeoutMs: 1 }]) {
     await assert.rejects(create(login), { reason: 'UNAUTHENTICATED', outcome: 'NOT_APPLIED' });
   }
 });
@@ -74,6 +77,24 @@ test('says that a secured cluster needs certificates', async (t) => {
   setVariables(t, {});
 
   await assert.rejects(connect(t, { addresses: ADDRESS, requestTimeoutMs: 1 }).topics.list(), /needs certificates/);
+  assert.throws(() => new Client({ addresses: ADDRESS, apiKey: BILLING_KEY }), /only over encrypted/);
+});
+
+test('opens a stream again, once, when its login has expired', async (t) => {
+  setVariables(t, {});
+  const server = new Server();
+  let calls = 0;
+  server.register('/holdfast.v1.RecordService/Follow', (call) => {
+    if (++calls > 1) call.emit('error', { code: status.UNAUTHENTICATED });
+    else (server.first = call).write(Buffer.of(0x22, 0)); // has only the field deleted
+  }, (bytes) => bytes, (bytes) => bytes, 'serverStream');
+  const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', ServerCredentials.createInsecure());
+  t.after(() => server.forceShutdown());
+  const onDeleted = () => server.first.emit('error', { code: status.UNAUTHENTICATED });
+
+  await assert.rejects(collect(connect(t, `127.0.0.1:${port}`).reader('t', { onDeleted })), { reason: 'UNAUTHENTICATED' });
+
+  assert.equal(calls, 2);
 });
 
 test('reads contexts as an editor saves them', async (t) => {

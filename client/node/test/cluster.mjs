@@ -11,7 +11,9 @@ const [HOST, PORT] = ADDRESS.split(':');
 export const numbers = (count) => Array.from({ length: count }, (_, i) => `${i}`);
 
 export function connect(t, options) {
+  const random = t.mock.method(Math, 'random', () => 0); // begins with the first address
   const client = new Client(options);
+  random.mock.restore();
   t.after(() => client.close());
   return client;
 }
