@@ -2,6 +2,7 @@
 import { Enum, type INamespace, Root, Type } from 'protobufjs';
 import type { Duration__Output as Duration } from './generated/google/protobuf/Duration';
 import type { QueueServiceDefinition } from './generated/holdfast/v1/QueueService';
+import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
 import type { RecordServiceDefinition } from './generated/holdfast/v1/RecordService';
 import type { TopicServiceDefinition } from './generated/holdfast/v1/TopicService';
 import { SCHEMA } from './generated/schema';
@@ -33,6 +34,11 @@ function service(name: string): unknown {
 export const RecordService = service('holdfast.v1.RecordService') as RecordServiceDefinition;
 export const QueueService = service('holdfast.v1.QueueService') as QueueServiceDefinition;
 export const TopicService = service('holdfast.v1.TopicService') as TopicServiceDefinition;
+
+const ProduceRequest = root.lookupType('holdfast.v1.ProduceRequest');
+
+/** A request with only this record. Protobuf merges messages that follow each other. */
+export const encodeRecord = (record: ApiRecord): Uint8Array => ProduceRequest.encode({ records: [record] }).finish();
 
 /** Refuses what the codec would drop or change silently, such as a misspelled setting. */
 export function checkMessage(typeName: string, message: unknown): void {

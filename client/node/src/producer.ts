@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { ProduceResult__Output as ProduceResult } from './generated/holdfast/v1/ProduceResult';
-import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
-import { checkInteger, checkNames, RecordService } from './api';
+import { checkInteger, checkNames, encodeRecord, RecordService } from './api';
 import { type Cluster, RETRY_DELAY_MS } from './cluster';
 import { Condition } from './condition';
 import { fromItem, HoldfastError, withOutcome } from './errors';
@@ -17,7 +16,7 @@ export interface ProducerOptions {
 export type SendResult = Omit<ProduceResult, 'error' | 'sendAgain'>;
 
 interface Pending {
-  message: ApiRecord;
+  encoded: Uint8Array;
   bytes: number;
   number: number;
   deadline: number;
@@ -59,7 +58,7 @@ export class Producer implements AsyncDisposable {
     const failures: unknown[] = [];
     try {
       for await (const record of records) {
-        while (this.#isFull) await this.#changed.wait();
+        while (this.#isFull) await this.#progress();
         if (failures.length) break;
         this.#add(record, () => undefined, (error) => failures.push(error));
       }
@@ -73,7 +72,7 @@ export class Producer implements AsyncDisposable {
   ready(): Promise<void> {
     // Callers take turns, so that each one sees the record of the one before.
     return this.#lastReady = this.#lastReady.then(async () => {
-      while (this.#isFull) await this.#changed.wait();
+      while (this.#isFull) await this.#progress();
     });
   }
 
@@ -97,13 +96,20 @@ export class Producer implements AsyncDisposable {
     return this.#bytes >= this.#bufferBytes;
   }
 
+  async #progress(): Promise<void> {
+    await this.#changed.wait();
+    // The next request leaves first, so the caller fills the buffer while the cluster works.
+    if (this.#buffer.length) await sleep(1);
+  }
+
   #add(record: ProducerRecord, resolve: Pending['resolve'], reject: Pending['reject']): void {
     if (this.#isClosed) throw new HoldfastError('CLOSED', 'the producer is closed');
     if (this.#isFull) throw new HoldfastError('BUFFER_FULL', 'await ready() before send(), or use sendAll(): the buffer is full');
-    const { message, bytes: dataBytes } = toApi(record);
-    const bytes = dataBytes + OVERHEAD_BYTES * (1 + (message.headers?.length ?? 0));
+    const message = toApi(record);
+    const encoded = encodeRecord(message);
+    const bytes = encoded.length + OVERHEAD_BYTES * (1 + (message.headers?.length ?? 0));
     this.#bytes += bytes;
-    this.#buffer.push({ message, bytes, number: this.#count++, deadline: performance.now() + this.#deliveryTimeoutMs, resolve, reject });
+    this.#buffer.push({ encoded, bytes, number: this.#count++, deadline: performance.now() + this.#deliveryTimeoutMs, resolve, reject });
     if (this.#buffer.length === 1) void this.#run();
   }
 
@@ -148,9 +154,11 @@ export class Producer implements AsyncDisposable {
     } catch (error) {
       throw error instanceof HoldfastError ? withOutcome(error, 'NOT_APPLIED') : error;
     }
-    const request = { topic: this.topic, producer: this.#identity, sequence: ++this.#sequence, records: batch.map(({ message }) => message) };
+    const request = { topic: this.topic, producer: this.#identity, sequence: ++this.#sequence };
+    const records = batch.map(({ encoded }) => encoded);
+    const requestSerialize = (isRetry: boolean) => Buffer.concat([RecordService.Produce.requestSerialize({ ...request, isRetry }), ...records]);
     let attempts = 0;
-    const response = await this.cluster.call(RecordService.Produce, () => ({ ...request, isRetry: attempts++ > 0 }), { deadline });
+    const response = await this.cluster.call({ ...RecordService.Produce, requestSerialize }, () => attempts++ > 0, { deadline });
     this.#identity = response.producer;
     return response.results;
   }

@@ -1,5 +1,7 @@
 // Records as applications see them, and their conversion from and to the API.
+import { isUint8Array } from 'node:util/types';
 import type { DeletedRecords__Output } from './generated/holdfast/v1/DeletedRecords';
+import type { Header } from './generated/holdfast/v1/Header';
 import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
 import type { Start as ApiStart } from './generated/holdfast/v1/Start';
 import type { StoredRecord__Output } from './generated/holdfast/v1/StoredRecord';
@@ -50,29 +52,13 @@ export interface ReceiveOptions {
 
 const FIELDS = ['key', 'value', 'headers', 'eventTime', 'deliverAt', 'ttlMs', 'priority', 'messageId', 'subject', 'replyTo'];
 
-/** Copies the bytes, so that the caller can use its buffers again. */
-export function toApi(record: ProducerRecord): { message: ApiRecord; bytes: number } {
+export function toApi(record: ProducerRecord): ApiRecord {
   if (typeof record !== 'object' || record instanceof Uint8Array) throw new TypeError('a record is an object such as { key, value }');
   checkNames(record, FIELDS);
-  let bytes = 0;
-  const copy = (name: string, data?: Bytes) => {
-    if (data == null) return undefined;
-    if (typeof data !== 'string' && !ArrayBuffer.isView(data)) throw new TypeError(`${name} must be a string or a Uint8Array`);
-    const buffer = Buffer.from(typeof data === 'string' ? data : new Uint8Array(data.buffer, data.byteOffset, data.byteLength));
-    bytes += buffer.length;
-    return buffer;
-  };
-  // Half of a surrogate pair is not valid UTF-8, and would fail the whole request.
-  const text = (name: string, data?: string) => copy(name, data)?.toString();
-  const header = (pair: readonly [string, Bytes]) => {
-    if (typeof pair !== 'object') throw new TypeError('a header is a pair of a name and a value');
-    const [name, value] = pair;
-    return { name: text('the name of a header', name), value: copy(`header ${name}`, value), noValue: value == null || undefined };
-  };
   const { headers, ttlMs, priority } = record;
-  const message = {
-    key: copy('key', record.key),
-    value: copy('value', record.value),
+  return {
+    key: bytes('key', record.key),
+    value: bytes('value', record.value),
     headers: headers && [...(Symbol.iterator in headers ? headers : Object.entries(headers))].map(header),
     eventTime: fromMillis(record.eventTime),
     deliverAt: fromMillis(record.deliverAt),
@@ -82,8 +68,22 @@ export function toApi(record: ProducerRecord): { message: ApiRecord; bytes: numb
     subject: text('subject', record.subject),
     replyTo: text('replyTo', record.replyTo),
   };
-  return { message, bytes };
 }
+
+function header(pair: readonly [string, Bytes]): Header {
+  if (typeof pair !== 'object') throw new TypeError('a header is a pair of a name and a value');
+  const [name, value] = pair;
+  return { name: text('the name of a header', name), value: bytes(`header ${name}`, value), noValue: value == null || undefined };
+}
+
+function bytes(name: string, data?: Bytes): Uint8Array | undefined {
+  if (typeof data === 'string') return Buffer.from(data);
+  if (data == null || isUint8Array(data)) return data ?? undefined;
+  throw new TypeError(`${name} must be a string or a Uint8Array`);
+}
+
+/** Replaces half of a surrogate pair, which is not valid UTF-8 and would fail the whole request. */
+export const text = (name: string, data?: string): string | undefined => bytes(name, data)?.toString();
 
 export function fromApi(topic: string, { partition, offset, appendTime, record }: StoredRecord__Output): ReceivedRecord {
   const { key = null, value = null, headers, eventTime, subject, replyTo } = record!;

@@ -7,7 +7,7 @@ import type { Cluster } from './cluster';
 import { Condition } from './condition';
 import { HoldfastError } from './errors';
 import { Receiver } from './receiver';
-import { fromApi, type ReceivedRecord } from './records';
+import { fromApi, type ReceivedRecord, text } from './records';
 import { Settlements } from './settlements';
 
 export interface WorkerOptions {
@@ -121,8 +121,7 @@ export class Worker extends Receiver {
       await handler(delivery);
       return { outcome: 'OUTCOME_ACCEPT', evenIfExpired: true };
     } catch (error) {
-      // The buffer replaces half of a surrogate pair.
-      const reason = Buffer.from((error instanceof Error ? error.message : String(error)).slice(0, REASON_LENGTH_MAX)).toString();
+      const reason = text('reason', (error instanceof Error ? error.message : String(error)).slice(0, REASON_LENGTH_MAX));
       if (error instanceof Reject) return { outcome: 'OUTCOME_REJECT', reason };
       if (error instanceof Retry) return { outcome: 'OUTCOME_RETRY', reason, delay: fromMillis(error.delayMs) };
       this.#report(error, delivery);
