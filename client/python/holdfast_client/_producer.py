@@ -15,6 +15,7 @@ from ._records import Data, Headers, to_bytes
 from ._waiting import LET_OTHER_TASKS_RUN, Closable, Monitor, Steps, Wait, awaitable, blocking, log, positive
 
 _PRODUCE = "RecordService/Produce"
+_Request = message_class("ProduceRequest")
 _ATTEMPT_SECONDS = 30
 _REQUEST_BYTES_MAX = 1 << 20
 _REQUEST_ELEMENTS_MAX = 65_536
@@ -89,7 +90,7 @@ class BaseProducer(Closable):
         value: Data,
         *,
         key: Data = None,
-        headers: Headers = (),
+        headers: Headers = None,
         message_id: str | None = None,
         subject: str | None = None,
         reply_to: str | None = None,
@@ -101,18 +102,20 @@ class BaseProducer(Closable):
     ) -> Steps[Receipt]:
         """Puts a record into the buffer, and waits only while that is full. The producer's thread calls `on_done`."""
         # Encoded requests of one record each can be concatenated.
-        request = message_class("ProduceRequest")()
+        request = _Request()
         record = request.records.add(key=to_bytes(key), value=to_bytes(value))
-        for name, data in headers.items() if isinstance(headers, Mapping) else headers:
-            record.headers.add(name=name, value=to_bytes(data), no_value=data is None or None)
+        if headers:
+            for name, data in headers.items() if isinstance(headers, Mapping) else headers:
+                record.headers.add(name=name, value=to_bytes(data), no_value=data is None or None)
         if event_time is None:
-            record.event_time.seconds, record.event_time.nanos = divmod(time_ns(), 1_000_000_000)
+            now = record.event_time
+            now.seconds, now.nanos = divmod(time_ns(), 1_000_000_000)
         if message_id or subject or reply_to or (priority, ttl, event_time, deliver_at) != (None,) * 4:
             record.MergeFromString(encode("Record", message_id=message_id, subject=subject, reply_to=reply_to))
             record.MergeFromString(
                 encode("Record", priority=priority, ttl=ttl, event_time=event_time, deliver_at=deliver_at)
             )
-        receipt = Receipt(self, request.SerializeToString(), 1 + len(record.headers), on_done)
+        receipt = Receipt(self, request.SerializeToString(), 1 + len(record.headers) if headers else 1, on_done)
         while not self._add(receipt):
             yield self._until(lambda: self._room > 0 or self._is_closing)
         if self._count % 256 == 0:
@@ -120,7 +123,7 @@ class BaseProducer(Closable):
         return receipt
 
     def _add(self, receipt: Receipt) -> bool:
-        with self._monitor:
+        with self._monitor.lock:
             if self._is_closing or not self._thread.is_alive():
                 raise closed_error()
             if self._room <= 0:

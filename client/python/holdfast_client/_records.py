@@ -1,17 +1,19 @@
 """Records and positions, as applications see them."""
 
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal, NamedTuple
 
-from ._api import Message, seconds
+from ._api import Message
 
 Data = bytes | bytearray | memoryview | str | None
-Headers = Mapping[str, Data] | Iterable[tuple[str, Data]]
+Headers = Mapping[str, Data] | Iterable[tuple[str, Data]] | None
 Start = Literal["earliest", "latest"] | datetime
 
 
-class Record(NamedTuple):
+@dataclass(slots=True)
+class Record:
     """A stored record. Its times are seconds since 1970."""
 
     topic: str
@@ -36,8 +38,9 @@ class DeletedRecords(NamedTuple):
 
 
 def to_record(topic: str, stored: Message) -> Record:
+    """Takes most of a consumer's time, so it reads each field at most once."""
     record = stored.record
-    headers = record.headers
+    headers, event_time, append_time = record.headers, record.event_time, stored.append_time
     return Record(
         topic,
         stored.partition,
@@ -45,8 +48,8 @@ def to_record(topic: str, stored: Message) -> Record:
         record.key or (b"" if record.HasField("key") else None),
         record.value or (b"" if record.HasField("value") else None),
         [(header.name, None if header.no_value else header.value) for header in headers] if headers else [],
-        seconds(record.event_time),
-        seconds(stored.append_time),
+        event_time.seconds + event_time.nanos / 1e9,
+        append_time.seconds + append_time.nanos / 1e9,
         record.subject,
         record.reply_to,
     )

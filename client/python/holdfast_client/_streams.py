@@ -49,8 +49,11 @@ class RecordStream(Receiver[Record | DeletedRecords]):
     def _records(self, *, limit: int | None = None, idle_timeout: float | None = None) -> Items[Record]:
         """Ends after `limit` records, or after `idle_timeout` seconds without a record."""
         count = 0
-        while (limit is None or count < limit) and (batch := (yield from self._take(1, idle_timeout))):
-            yield batch[0]
+        while limit is None or count < limit:
+            while not (record := self._take()):
+                if not (yield from self._has_record(idle_timeout)):
+                    return
+            yield record
             self.acknowledge()
             count += 1
             if count % 256 == 0:
@@ -59,37 +62,41 @@ class RecordStream(Receiver[Record | DeletedRecords]):
     def _batches(self, size: int = 500, *, idle_timeout: float | None = None) -> Items[list[Record]]:
         """Yields the records that have arrived, up to `size` at a time."""
         positive("size", size)
-        while batch := (yield from self._take(size, idle_timeout)):
-            yield batch
-            self.acknowledge()
-            yield LET_OTHER_TASKS_RUN
-
-    def _take(self, size: int, idle_timeout: float | None) -> Steps[list[Record]]:
-        while not self._is_stopped and (self._inbox or (yield from self._has_more(idle_timeout))):
+        while (yield from self._has_record(idle_timeout)):
             with self._monitor:
-                if not self._inbox:
-                    continue
-                first = self._inbox[0]
-                if isinstance(first, Record):
-                    batch: list[Any] = [first]
-                    if size > 1:
-                        batch += takewhile(lambda item: isinstance(item, Record), islice(self._inbox, 1, size))
-                    self._in_hand = len(batch)
-                    return batch
+                batch: list[Any] = list(takewhile(lambda item: isinstance(item, Record), islice(self._inbox, size)))
+                self._in_hand = len(batch)
+            if batch:
+                yield batch
+                self.acknowledge()
+
+    def _take(self) -> Record | None:
+        with self._monitor.lock:
+            if self._inbox and not self._is_stopped and isinstance(first := self._inbox[0], Record):
+                self._in_hand = 1
+                return first
+        return None
+
+    def _has_record(self, idle_timeout: float | None) -> Steps[bool]:
+        """Waits for a record, and reports the deletions before it."""
+        while (yield from self._has_more(idle_timeout)):
+            with self._monitor:
+                if not self._inbox or isinstance(first := self._inbox[0], Record):
+                    return True
                 self._inbox.popleft()
                 self._monitor.notify_all()
             self._on_deleted(first)
-        return []
+        return False
 
     def acknowledge(self) -> None:
         """Marks the present record or batch as finished. The next turn of the loop does too, but `break` does not."""
-        with self._monitor:
+        with self._monitor.lock:
             while self._in_hand:
                 self._inbox.popleft()
                 self._in_hand -= 1
                 self._processed += 1
-            if not self._inbox:
-                self._monitor.notify_all()
+                if not self._inbox or self._processed % 1000 == 0:
+                    self._monitor.notify_all()
 
 
 class BaseReader(RecordStream):
@@ -170,7 +177,7 @@ class BaseConsumer(RecordStream):
             raise HoldfastError("UNAVAILABLE", "NOT_APPLIED", "the node has ended the stream", 0)
 
     def _requests(self, ended: threading.Event) -> Iterator[bytes]:
-        """A thread of gRPC runs this. It acknowledges when the inbox is empty, and else ten times a second."""
+        """A thread of gRPC runs this. It acknowledges when `acknowledge` wakes it, and else ten times a second."""
         yield self._request + encode("ConsumeRequest", open={"previous_member_id": self._member_id})
         sent, is_last = 0, False
         while not is_last:

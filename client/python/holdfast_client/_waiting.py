@@ -29,7 +29,8 @@ class Monitor(threading.Condition):
     """A condition for which tasks can wait, too."""
 
     def __init__(self) -> None:
-        super().__init__()
+        self.lock = threading.RLock()  # quicker to enter than the condition
+        super().__init__(self.lock)
         self.tasks: dict[asyncio.Future[None], Callable[[], object]] = {}
 
     def notify_all(self) -> None:
