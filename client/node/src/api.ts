@@ -19,6 +19,11 @@ const root = Root.fromJSON(JSON.parse(SCHEMA) as INamespace).resolveAll();
 /** The conversions for which build.mjs generates the types. */
 export const CONVERSIONS = { longs: Number, enums: String, defaults: true };
 
+// Stored records stay as they are decoded, which saves a copy of each. Their 64-bit fields are then a Long: see toNumber.
+root.lookupType('holdfast.v1.StoredRecord').setup().toObject = (message) => message;
+
+export const toNumber = (value: number | { toNumber(): number }): number => (typeof value === 'number' ? value : value.toNumber());
+
 function service(name: string): unknown {
   return Object.fromEntries(root.lookupService(name).methodsArray.map((method) => {
     const [request, response] = [method.resolvedRequestType!, method.resolvedResponseType!];
@@ -81,4 +86,4 @@ export function fromMillis(time: number | Date | undefined): Duration | undefine
   return { seconds, nanos: Math.floor(+time - seconds * 1000) * 1e6 };
 }
 
-export const toMillis = (time: Duration | null): number => (time ? time.seconds * 1000 + Math.floor(time.nanos / 1e6) : 0);
+export const toMillis = (time: Duration | null): number => (time ? toNumber(time.seconds) * 1000 + Math.floor(time.nanos / 1e6) : 0);

@@ -5,7 +5,7 @@ import type { Header } from './generated/holdfast/v1/Header';
 import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
 import type { Start as ApiStart } from './generated/holdfast/v1/Start';
 import type { StoredRecord__Output } from './generated/holdfast/v1/StoredRecord';
-import { checkInteger, checkNames, fromMillis, toMillis } from './api';
+import { checkInteger, checkNames, fromMillis, toMillis, toNumber } from './api';
 import { HoldfastError } from './errors';
 
 /** A string is stored as UTF-8. Null differs from an empty value. */
@@ -88,8 +88,8 @@ export const text = (name: string, data?: string): string | undefined => bytes(n
 export function fromApi(topic: string, { partition, offset, appendTime, record }: StoredRecord__Output): ReceivedRecord {
   const { key = null, value = null, headers, eventTime, subject, replyTo } = record!;
   return {
-    topic, partition, offset, key, value, subject, replyTo,
-    headers: headers.map((header) => [header.name, header.noValue ? null : header.value]),
+    topic, partition, offset: toNumber(offset), key, value, subject, replyTo,
+    headers: headers.map((header) => [header.name, header.noValue ? null : Buffer.from(header.value)]),
     eventTime: new Date(toMillis(eventTime)),
     appendTime: new Date(toMillis(appendTime)),
   };
