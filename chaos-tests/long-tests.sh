@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka fuzz docker packages long-forms life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -51,6 +51,22 @@ describe() {
     packages)
       about="the files of a release, with the quickstart"
       need "Debian's dpkg" command -v dpkg-deb ;;
+    chart)
+      about="the chart, on the API server and the scheduler of Kubernetes"
+      need_namespaces
+      need "the programs that deploy/test/chart.sh names" which etcd kube-apiserver kube-scheduler kube-controller-manager kubectl helm openssl ;;
+    systemd)
+      about="the Debian package and its services, with upgrades"
+      need_machines ;;
+    spring-boot)
+      about="the shaded client in Spring Boot 3 and 4"
+      need_namespaces
+      need "the package maven" command -v mvn ;;
+    machines)
+      about="the commands of docs/guide/three-machines.md"
+      need_machines
+      need "the package maven" command -v mvn
+      need "the package python3-venv" /usr/bin/python3 -c 'import ensurepip' ;;
     life) about="the chaos scenario life for an hour" ;;
     long-forms) about="all tests, with the profile slow" ;;
     soak-*) about="each chaos scenario for 5 minutes" ;;
@@ -62,6 +78,15 @@ need() {
   what=$1
   shift
   "$@" > /dev/null 2>&1 || lacks="${lacks:+$lacks; }$what"
+}
+
+need_namespaces() {
+  need "root, for network namespaces" unshare --net true
+}
+
+need_machines() {
+  need_namespaces
+  need "the packages mmdebstrap, systemd-container and openssh-client" which mmdebstrap systemd-nspawn ssh
 }
 
 need_source() {
@@ -79,11 +104,20 @@ execute() {
     docker)
       deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \
         -Dtest=HoldfastContainerTest -Dsurefire.failIfNoSpecifiedTests=false ;;
-    packages) deploy/build-release.sh && deploy/try-release.sh ;;
+    chart) deploy/test/chart.sh ;;
+    packages) release && deploy/try-release.sh ;;
+    systemd) release && deploy/test/package.sh ;;
+    spring-boot) release && deploy/test/spring-boot.sh ;;
+    machines) release && deploy/test/three-machines.sh ;;
     life) scenario ratis life 60 "$results" ;;
     long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
     soak-*) soak "${1#soak-}" ;;
   esac
+}
+
+# Builds the release, unless an earlier step has built it from the same files.
+release() {
+  cmp -s target/release/SHA256SUMS "$results/SHA256SUMS" || { deploy/build-release.sh && cp target/release/SHA256SUMS "$results"; }
 }
 
 maven_tests() {

@@ -19,7 +19,7 @@ await() {
   shift
   deadline=$(($(date +%s) + 300))
   until "$@" > "$work/await.log" 2>&1; do
-    [ "$(date +%s)" -lt $deadline ] || fail "waited for $what"
+    [ "$(date +%s)" -lt $deadline ] || fail "waited until $what: $(tail -n 30 "$work/await.log")"
     sleep 1
   done
   echo "ok: $what"
@@ -46,12 +46,15 @@ use_maven_without_holdfast() {
 clean_up() {
   status=$?
   set +e
-  [ $status = 0 ] || tail -n 30 "$work"/*.log >&2
   for process in $processes; do
     kill "$process" && wait "$process"
   done 2> /dev/null
   ip netns delete "$network"
-  cd "$root" && rm -rf --one-file-system "$work"
+  if [ $status = 0 ]; then
+    cd "$root" && rm -rf --one-file-system "$work"
+  else
+    echo "the logs and the data are in $work" >&2
+  fi
   exit $status
 }
 

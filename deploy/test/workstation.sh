@@ -1,0 +1,22 @@
+# three-machines.sh puts these functions before the commands of the page, which run in a network without a route to the outside.
+# shellcheck shell=sh
+
+ssh() { command ssh -F "$SSH_CONFIG" "$@"; }
+scp() { command scp -F "$SSH_CONFIG" "$@"; }
+
+# Only package managers use the network of the host.
+online() { nsenter --net="$HOST_NETWORK" "$@"; }
+pip() { online pip "$@"; }
+npm() { online npm "$@"; }
+mvn() { online mvn "$@"; }
+
+go() {
+  case ${GOPROXY:-}:$* in
+    "off:mod tidy") echo "GOPROXY is off: Debian's libraries replace those of go.mod" ;;
+    off:build*)
+      mkdir -p ../gopath/src/holdfast.invalid
+      cp -R ../holdfast-go ../gopath/src/holdfast.invalid/client
+      env GO111MODULE=off CGO_ENABLED=0 GOPATH="${PWD%/*}/gopath:/usr/share/gocode" go "$@" ;;
+    *) online go "$@" ;;
+  esac
+}
