@@ -125,6 +125,7 @@ final class AwaitedMessages {
     /** Checks the message first, so that a refused one does not count for its user's limits. */
     private CompletableFuture<?> ready(RequestContext context, Message message) {
         router.checkServing();
+        router.queues(); // refuses while the node starts; deliver() would refuse a message that is stored already
         Destination destination = destinations.of(message.subject);
         boolean hasHome = destination.home() != null;
         int bytes = destination.checkSize(hasHome ? message.stored : RecordSubjects.without(message.stored));

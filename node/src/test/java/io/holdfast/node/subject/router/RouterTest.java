@@ -23,6 +23,7 @@ import io.holdfast.v1.Header;
 import io.holdfast.v1.MessageResult;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.TopicConfig;
+import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,20 @@ class RouterTest {
         CompletableFuture<MessageResult> result = awaited(record);
         scene.refreshes.forEach(refresh -> refresh.complete(null));
         return result.getNow(null).getError().getReason();
+    }
+
+    @Test
+    void shouldNotStoreAMessageThatItRefusesWhileTheNodeStarts() {
+        scene.router.serve(null);
+        CompletableFuture<MessageResult> refused = awaited(record("orders.eu", "1"));
+        answerAll();
+        scene.router.serve(scene.queues);
+        CompletableFuture<MessageResult> repeated = awaited(record("orders.eu", "1"));
+        answerAll();
+
+        assertThat(refused.getNow(null).getError().getOutcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);
+        assertThat(repeated.getNow(null).hasStored()).isTrue();
+        assertThat(repeated.getNow(null).getStored().getOffset()).isZero();
     }
 
     @Test
