@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import io.holdfast.consensus.HostLookups;
 import io.holdfast.consensus.raft.Peer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -74,6 +75,7 @@ final class LinkConnector implements Closeable {
     private Bootstrap bootstrap(String name, String host, int port) {
         return new Bootstrap()
                 .group(thread)
+                .resolver(HostLookups.NODES)
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS)

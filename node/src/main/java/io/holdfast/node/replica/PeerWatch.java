@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.holdfast.consensus.HostLookups;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.raft.EntryId;
@@ -175,15 +176,22 @@ public final class PeerWatch implements Closeable {
             state.setDown(node, false);
         }
         if (before == ConnectivityState.READY && now != ConnectivityState.READY) {
-            run(() -> check(node, address));
+            lookUpAndCheck(node, address);
         }
         channel.notifyWhenStateChanged(now, () -> follow(node, address, now));
     }
 
-    private void check(int node, String address) {
+    private void lookUpAndCheck(int node, String address) {
         int colon = address.lastIndexOf(':');
-        InetSocketAddress target =
-                new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        int port = Integer.parseInt(address.substring(colon + 1));
+        HostLookups.NODES.addresses(address.substring(0, colon)).thenAccept(found -> {
+            if (!found.isEmpty()) {
+                run(() -> check(node, address, new InetSocketAddress(found.get(0), port)));
+            }
+        });
+    }
+
+    private void check(int node, String address, InetSocketAddress target) {
         long process = state.processes().latest(node);
         if (PortWatch.isDeserted(
                 target, () -> closed || channels.to(address).getState(false) == ConnectivityState.READY)) {

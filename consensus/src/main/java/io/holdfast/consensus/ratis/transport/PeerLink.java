@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.HostLookups;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -71,6 +72,7 @@ final class PeerLink {
         String host = address.substring(0, colon);
         int port = Integer.parseInt(address.substring(colon + 1));
         this.bootstrap = events.clone()
+                .resolver(HostLookups.NODES)
                 .remoteAddress(host, port)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS)

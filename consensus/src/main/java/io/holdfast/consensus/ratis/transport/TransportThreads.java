@@ -6,8 +6,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.LinkedTransferQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -24,7 +22,8 @@ final class TransportThreads {
     final ThreadPoolExecutor appenders =
             ThreadPools.upTo(APPENDER_THREADS, new DefaultThreadFactory("raft-append", true));
     /** For calls that may wait. */
-    final ThreadPoolExecutor blocking = reusing("raft-call", BLOCKING_THREADS);
+    final ThreadPoolExecutor blocking =
+            ThreadPools.reusing(BLOCKING_THREADS, new DefaultThreadFactory("raft-call", true));
 
     final EventLoopGroup accept = loops("raft-accept", 1);
     final EventLoopGroup in = loops("raft-in", LOOPS);
@@ -40,25 +39,6 @@ final class TransportThreads {
             }
         };
         return new MultiThreadIoEventLoopGroup(threads, factory, NioIoHandler.newFactory());
-    }
-
-    /**
-     * A pool that starts a thread only if none is idle. Starting a thread can take long on a busy machine, and the caller is an event loop.
-     */
-    private static ThreadPoolExecutor reusing(String name, int threadsMax) {
-        LinkedTransferQueue<Runnable> queue = new LinkedTransferQueue<>() {
-            @Override
-            public boolean offer(Runnable task) {
-                return tryTransfer(task);
-            }
-        };
-        return new ThreadPoolExecutor(
-                1, threadsMax, 30, TimeUnit.SECONDS, queue, new DefaultThreadFactory(name, true), (task, pool) -> {
-                    if (pool.isShutdown()) {
-                        throw new RejectedExecutionException("closed");
-                    }
-                    queue.put(task); // all threads are busy
-                });
     }
 
     void stop() {

@@ -1,6 +1,8 @@
 package io.holdfast.node.queue.push;
 
 import com.google.common.net.HostAndPort;
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.HostLookups;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -16,6 +18,8 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -23,27 +27,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends HTTP push requests, and keeps connections for the next ones. It follows no redirect and uses no proxy. The client of Java 17 is no
- * alternative: it cannot be closed, and resolves names on the threads of all requests. Push thread only.
+ * alternative: it cannot be closed, and resolves names on the threads of all requests. The connections close with the event
+ * loop. Push thread only.
  */
-final class PushClient implements AutoCloseable {
+final class PushClient {
     private static final int IDLE_MAX = 256;
     private static final long IDLE_MS_MAX = 30_000;
     private static final int CONNECT_MS_MAX = 5_000;
 
     private final EventLoop loop;
     private final SslContextBuilder trust;
-    private final HostLookups lookups;
+    private final Executor blocking;
     /** The most recently used is first. */
     private final Deque<Idle> idle = new ArrayDeque<>();
 
-    private @Nullable SslContext tls;
+    private @Nullable CompletableFuture<SslContext> tls;
 
     private record Idle(Origin origin, PushConnection connection, Future<?> expiry) {}
 
-    PushClient(EventLoop loop, SslContextBuilder trust) {
+    PushClient(EventLoop loop, SslContextBuilder trust, Executor blocking) {
         this.loop = loop;
         this.trust = trust;
-        lookups = new HostLookups(loop);
+        this.blocking = blocking;
     }
 
     /** The future completes on the push thread, and never fails. Complete it to end the request early. */
@@ -59,7 +64,7 @@ final class PushClient implements AutoCloseable {
         });
         PushConnection kept = takeIdle(call.origin);
         if (kept == null) {
-            call.resolve();
+            call.open();
         } else {
             call.send(kept, true);
         }
@@ -92,23 +97,27 @@ final class PushClient implements AutoCloseable {
         oldest.connection.close(PushResult.CLOSED);
     }
 
-    private SslContext tls() throws SSLException {
-        if (tls == null) {
-            tls = trust.endpointIdentificationAlgorithm("HTTPS").build();
+    /** Made on another thread, because Java reads its authorities from a file. */
+    private CompletableFuture<SslContext> tls() {
+        if (tls == null || tls.isCompletedExceptionally()) {
+            tls = CompletableFuture.supplyAsync(this::newTls, blocking);
         }
         return tls;
     }
 
-    /** Any thread. The connections close with the event loop. */
-    @Override
-    public void close() {
-        lookups.close();
+    private SslContext newTls() {
+        try {
+            return trust.endpointIdentificationAlgorithm("HTTPS").build();
+        } catch (SSLException e) {
+            throw new CompletionException(e);
+        }
     }
 
     private final class Call {
         private final PushRequest request;
         private final Origin origin;
         private final CompletableFuture<PushResult> result = new CompletableFuture<>();
+        private @Nullable SslContext encryption;
         private @Nullable PushConnection connection;
 
         Call(PushRequest request) {
@@ -116,12 +125,33 @@ final class PushClient implements AutoCloseable {
             origin = request.origin();
         }
 
-        void resolve() {
+        void open() {
+            if (!origin.hasTls()) {
+                resolve();
+                return;
+            }
+            tls().whenCompleteAsync(
+                            (made, failure) -> {
+                                if (failure == null) {
+                                    encryption = made;
+                                    resolve();
+                                } else {
+                                    failTls(FutureFailures.of(failure));
+                                }
+                            },
+                            loop);
+        }
+
+        private void failTls(Throwable cause) {
+            result.complete(PushResult.none("cannot start TLS: " + cause.getMessage()));
+        }
+
+        private void resolve() {
             // Unlike other stages, anyOf lets go of the request when it has ended, however long the lookup takes.
             CompletableFuture<List<InetAddress>> found =
-                    lookups.addresses(origin.address().getHost());
+                    HostLookups.ENDPOINTS.addresses(origin.address().getHost());
             CompletableFuture.anyOf(found, result)
-                    .thenRun(() -> connect(found.getNow(List.of()).iterator(), "cannot resolve the name"));
+                    .thenRunAsync(() -> connect(found.getNow(List.of()).iterator(), "cannot resolve the name"), loop);
         }
 
         /** @param problem the answer if no address is left */
@@ -148,12 +178,12 @@ final class PushClient implements AutoCloseable {
 
         private void connected(Channel channel) {
             try {
-                if (origin.hasTls()) {
+                if (encryption != null) {
                     HostAndPort peer = origin.address();
-                    channel.pipeline().addLast(tls().newHandler(channel.alloc(), peer.getHost(), peer.getPort()));
+                    channel.pipeline().addLast(encryption.newHandler(channel.alloc(), peer.getHost(), peer.getPort()));
                 }
-            } catch (SSLException | IllegalArgumentException e) {
-                result.complete(PushResult.none("cannot start TLS: " + e.getMessage()));
+            } catch (IllegalArgumentException e) {
+                failTls(e);
             }
             if (result.isDone()) {
                 channel.close();
@@ -170,7 +200,7 @@ final class PushClient implements AutoCloseable {
                     keep(origin, over);
                 }
                 if (wasIdle && answer.equals(PushResult.CLOSED)) { // a server may close an idle connection at any time
-                    resolve();
+                    open();
                 } else {
                     result.complete(answer);
                 }

@@ -39,7 +39,7 @@ final class Pushers implements AutoCloseable {
                 node,
                 queues,
                 loop,
-                new PushClient(loop, SslContextBuilder.forClient()),
+                new PushClient(loop, SslContextBuilder.forClient(), node.executor()),
                 new PushBudget(node.memory().share(MemoryUse.PUSH)),
                 new LargeMessageLimiter(
                         node.config().limits().batchBytesMax(),
@@ -87,7 +87,6 @@ final class Pushers implements AutoCloseable {
                 .thenComposeAsync(ok -> CompletableFuture.allOf(stopping.toArray(CompletableFuture[]::new)), loop)
                 .completeOnTimeout(null, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
                 .join();
-        parts.client().close();
         loop.parent().shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
 }

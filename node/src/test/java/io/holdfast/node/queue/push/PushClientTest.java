@@ -39,7 +39,7 @@ class PushClientTest {
     private final EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger connections = new AtomicInteger();
-    private PushClient client = new PushClient(loop, SslContextBuilder.forClient());
+    private PushClient client = new PushClient(loop, SslContextBuilder.forClient(), threads);
     private ServerSocket server;
 
     private interface Script {
@@ -48,7 +48,6 @@ class PushClientTest {
 
     @AfterEach
     void stop() throws IOException {
-        client.close();
         loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS);
         server.close();
         threads.shutdownNow();
@@ -150,9 +149,10 @@ class PushClientTest {
 
         assertThat(post("https://localhost").text()).contains("certificate");
 
-        client.close();
         client = new PushClient(
-                loop, SslContextBuilder.forClient().trustManager((X509Certificate) keys.getCertificate("mykey")));
+                loop,
+                SslContextBuilder.forClient().trustManager((X509Certificate) keys.getCertificate("mykey")),
+                threads);
         assertThat(post("https://localhost").status()).isEqualTo(200);
         assertThat(post("https://127.0.0.1").text()).contains("certificate");
     }
