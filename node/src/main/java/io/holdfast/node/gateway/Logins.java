@@ -88,6 +88,16 @@ public final class Logins {
         return authenticator.authenticate(socket.address(), authorization, socket.tls());
     }
 
+    /** Whether {@link #identify} can take milliseconds, for a password that the node does not remember. */
+    public boolean mustHash(String authorization) {
+        return authenticator.mustHash(authorization);
+    }
+
+    /** Whether {@link #identify} can wait for the keys of an identity provider. */
+    public boolean mayAskProvider(String authorization) {
+        return authenticator.mayAskProvider(authorization);
+    }
+
     /**
      * Accepts the sender of a request, in a protocol whose requests each have their own credentials.
      *

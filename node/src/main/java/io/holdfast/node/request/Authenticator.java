@@ -4,7 +4,7 @@ import io.holdfast.consensus.Refusal;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Determines who sends a request. Any thread; does not block. */
+/** Determines who sends a request. Any thread. A password or a token can take too long for an event loop. */
 @FunctionalInterface
 public interface Authenticator {
     /** Accepts no credentials. Used if every client has all permissions. */

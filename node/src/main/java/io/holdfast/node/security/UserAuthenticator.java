@@ -102,7 +102,7 @@ public final class UserAuthenticator implements Authenticator {
             return byPassword(from, authorization);
         }
         if (hasScheme(authorization, BEARER)) {
-            String secret = authorization.substring(BEARER.length()).strip();
+            String secret = bearerOf(authorization);
             ApiKeys.Match match = findKey(secret);
             if (match != null) {
                 return new Caller(Principal.ofUser(match.user().getName()), () -> findKey(secret) != null);
@@ -117,6 +117,22 @@ public final class UserAuthenticator implements Authenticator {
             throw wrong("the API key or token is wrong, or has expired");
         }
         throw wrong("the authorization must begin with 'Basic ' or 'Bearer '");
+    }
+
+    public boolean mustHash(String authorization) {
+        return hasScheme(authorization, BASIC) && remembered(authorization) == null;
+    }
+
+    public boolean mayAskProvider(String authorization) {
+        if (tokens == null || !hasScheme(authorization, BEARER)) {
+            return false;
+        }
+        String secret = bearerOf(authorization);
+        return !secret.startsWith(ApiKeys.PREFIX) && !secret.startsWith(Sessions.PREFIX);
+    }
+
+    private static String bearerOf(String authorization) {
+        return authorization.substring(BEARER.length()).strip();
     }
 
     /** The case of a scheme has no meaning (RFC 9110, 11.1). */
@@ -161,7 +177,25 @@ public final class UserAuthenticator implements Authenticator {
         }
     }
 
+    /** The user for whom this password was recently right; null if there is none, or the user has changed. */
+    private @Nullable UserRow remembered(String authorization) {
+        UserRow known = right.getIfPresent(hash(authorization));
+        if (known == null) {
+            return null;
+        }
+        UserRow user = state.image().users().get(known.getName());
+        return user != null && user.getVersion() == known.getVersion() ? user : null;
+    }
+
+    private static HashCode hash(String text) {
+        return Hashing.sha256().hashString(text, UTF_8);
+    }
+
     private Caller byPassword(String from, String authorization) {
+        UserRow known = remembered(authorization);
+        if (known != null) {
+            return Caller.withPassword(known, state);
+        }
         String name;
         String password;
         try {
@@ -176,12 +210,7 @@ public final class UserAuthenticator implements Authenticator {
             throw wrong("'Basic ' must be followed by USER:PASSWORD in Base64");
         }
         UserRow user = state.image().users().get(name);
-        HashCode header = Hashing.sha256().hashString(authorization, UTF_8);
-        UserRow known = right.getIfPresent(header);
-        if (user != null && known != null && user.getVersion() == known.getVersion()) {
-            return Caller.withPassword(user, state);
-        }
-        HashCode attempt = Hashing.sha256().hashString(from + " " + authorization, UTF_8);
+        HashCode attempt = hash(from + " " + authorization);
         long version = user == null ? 0 : user.getVersion();
         if (Objects.equals(wrong.getIfPresent(attempt), version)) {
             throw wrong(WRONG_PASSWORD);
@@ -205,7 +234,7 @@ public final class UserAuthenticator implements Authenticator {
             checks.release();
         }
         wrongPasswords.right(from, name);
-        right.put(header, user);
+        right.put(hash(authorization), user);
         return Caller.withPassword(user, state);
     }
 }

@@ -2,17 +2,20 @@ package io.holdfast.node.gateway.http;
 
 import io.holdfast.consensus.Refusal;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the part of the node that answers a path. */
 final class AllPages implements Pages {
     private final HealthPages health;
     private final StaticFiles files;
+    private final Executor executor;
     private volatile @Nullable ApiPages api;
     private volatile @Nullable ProjectPages projects;
     private volatile @Nullable WebSocketPages webSockets;
 
-    AllPages(HealthPages health, StaticFiles files) {
+    AllPages(HealthPages health, StaticFiles files, Executor executor) {
+        this.executor = executor;
         this.health = health;
         this.files = files;
     }
@@ -35,6 +38,7 @@ final class AllPages implements Pages {
         }
         boolean isWebSocket = WebSocketPages.has(head.path());
         if (!isWebSocket && !head.path().equals("/v1") && !head.path().startsWith("/v1/")) {
+            WouldBlock.leaveEventLoop(head, executor);
             return files.open(head);
         }
         Pages started = isWebSocket ? webSockets : ProjectPages.has(head.path()) ? projects : api;

@@ -35,7 +35,7 @@ final class ApiPages implements Pages {
 
     ApiPages(GatewayContext gateway, Logins logins) {
         this.sites = SiteCheck.of(gateway.config());
-        this.callers = new Callers(gateway.catalog(), logins);
+        this.callers = new Callers(gateway.catalog(), logins, gateway.executor());
         this.executor = gateway.executor();
         this.bodyBytesMax = 2 * gateway.config().limits().batchBytesMax();
         this.sessions = new SessionPages(gateway, callers, logins);

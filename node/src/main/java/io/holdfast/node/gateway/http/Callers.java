@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.http;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.Logins;
@@ -7,17 +8,24 @@ import io.holdfast.node.request.Caller;
 import io.holdfast.node.request.RequestContext;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out who sends a request. Any thread. */
+/** Finds out who sends a request. Any thread; on the event loop, a slow check throws {@link WouldBlock}. */
 final class Callers {
     private final Catalog catalog;
     private final Logins logins;
     private final String cookie;
+    private final Executor executor;
 
-    Callers(Catalog catalog, Logins logins) {
+    /** The node refuses a check during another one. Each connection adds at most one task. */
+    private final Executor passwordChecks;
+
+    Callers(Catalog catalog, Logins logins, Executor executor) {
         this.catalog = catalog;
         this.logins = logins;
+        this.executor = executor;
+        this.passwordChecks = MoreExecutors.newSequentialExecutor(executor);
         // Cookies do not depend on the port, so each cluster of a machine has its own.
         this.cookie = "__Host-holdfast-" + catalog.clusterId();
     }
@@ -43,7 +51,7 @@ final class Callers {
      * @throws Refusal UNAUTHENTICATED if they are wrong
      */
     Caller of(RequestHead head, String authorization) {
-        return logins.accept(head.socket(), logins.identify(head.socket(), authorization));
+        return logins.accept(head.socket(), identify(head, authorization));
     }
 
     private Caller withoutCheck(RequestHead head) {
@@ -52,10 +60,21 @@ final class Callers {
             String session = session(head);
             if (session != null) {
                 try {
-                    return logins.identify(head.socket(), "Bearer " + session);
+                    return identify(head, "Bearer " + session);
                 } catch (Refusal expired) {
-                    return logins.identify(head.socket(), null);
+                    return identify(head, null);
                 }
+            }
+        }
+        return identify(head, authorization);
+    }
+
+    private Caller identify(RequestHead head, @Nullable String authorization) {
+        if (authorization != null && head.socket().tls() != null) {
+            if (logins.mustHash(authorization)) {
+                WouldBlock.leaveEventLoop(head, passwordChecks);
+            } else if (logins.mayAskProvider(authorization)) {
+                WouldBlock.leaveEventLoop(head, executor);
             }
         }
         return logins.identify(head.socket(), authorization);

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private enum State {
         /** Waits for a request. */
         IDLE,
+        /** Another thread decides whether the request is accepted. */
+        OPENING,
         /** Receives the body of a request. */
         RECEIVING,
         ANSWERING
@@ -67,6 +70,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean wantsHeadersOnly;
     private @Nullable RequestHead head;
     private Pages.@Nullable Opened opened;
+    private @Nullable CompletableFuture<Pages.Opened> opening;
     private @Nullable Answer refused;
     /** As announced, or else the limit. */
     private int bodyBytesMax;
@@ -106,7 +110,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void advance() {
-        while (!early.isEmpty() && state != State.ANSWERING) {
+        while (!early.isEmpty() && state != State.OPENING && state != State.ANSWERING) {
             HttpObject next = early.remove();
             try {
                 if (next instanceof HttpRequest request) {
@@ -119,7 +123,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 ReferenceCountUtil.release(next);
             }
         }
-        channel.config().setAutoRead(early.isEmpty() && body.mayRead());
+        channel.config().setAutoRead(state != State.OPENING && early.isEmpty() && body.mayRead());
     }
 
     private void begin(HttpRequest request) {
@@ -135,12 +139,19 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             answerAndClose(Problems.undecodable(request.decoderResult().cause()));
             return;
         }
-        boolean waits = HttpUtil.is100ContinueExpected(request);
         try {
             RequestHead found = RequestHead.of(request.method(), request.uri(), request.headers(), socket);
             head = found;
             socket.identify("", found.header(HttpHeaderNames.USER_AGENT));
-            Pages.Opened answering = GzipBody.decoding(found, pages.open(found), body, executor);
+            open(request, found, () -> pages.open(found));
+        } catch (RuntimeException e) {
+            refuse(request, e);
+        }
+    }
+
+    private void open(HttpRequest request, RequestHead found, Supplier<Pages.Opened> decision) {
+        try {
+            Pages.Opened answering = GzipBody.decoding(found, decision.get(), body, executor);
             if (HttpUtil.getContentLength(request, 0L) > answering.bodyBytesMax()) {
                 throw Problems.tooLarge(answering.bodyBytesMax());
             }
@@ -148,14 +159,36 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             bodyBytesMax = HttpUtil.isTransferEncodingChunked(request)
                     ? answering.bodyBytesMax()
                     : HttpUtil.getContentLength(request, answering.bodyBytesMax());
-            if (waits) {
+            if (HttpUtil.is100ContinueExpected(request)) {
                 channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
+        } catch (WouldBlock e) {
+            openOn(e.executor(), request, found);
         } catch (RuntimeException e) {
-            refused = refusal(e);
-            if (waits || HttpUtil.getContentLength(request, 0L) > SKIPPED_MAX) {
-                answerAndClose(refused);
-            }
+            refuse(request, FutureFailures.of(e));
+        }
+    }
+
+    private void openOn(Executor other, HttpRequest request, RequestHead found) {
+        CompletableFuture<Pages.Opened> decision = CompletableFuture.supplyAsync(() -> pages.open(found), other);
+        state = State.OPENING;
+        opening = decision;
+        decision.whenCompleteAsync(
+                (accepted, failure) -> {
+                    opening = null;
+                    if (channel.isActive()) {
+                        state = State.RECEIVING;
+                        open(request, found, decision::join);
+                        advance();
+                    }
+                },
+                channel.eventLoop());
+    }
+
+    private void refuse(HttpRequest request, Throwable failure) {
+        refused = refusal(failure);
+        if (HttpUtil.is100ContinueExpected(request) || HttpUtil.getContentLength(request, 0L) > SKIPPED_MAX) {
+            answerAndClose(refused);
         }
     }
 
@@ -304,6 +337,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         body.release();
         early.forEach(ReferenceCountUtil::release);
         early.clear();
+        if (opening != null) {
+            opening.cancel(false);
+        }
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class HttpServer implements Closeable {
     /**
      * @param figures supplies further metrics; those of the JVM are added to it
      * @param notReady the reason why the node is not ready; empty if it is
-     * @param executor runs everything that takes time; its tasks must not block
+     * @param executor runs everything that takes time
      */
     public HttpServer(
             GatewayPorts ports,
@@ -61,7 +61,8 @@ public final class HttpServer implements Closeable {
                         notReady,
                         config.security().isEnforced(),
                         executor),
-                new StaticFiles());
+                new StaticFiles(),
+                executor);
         port = ports.open(
                 PROTOCOL, config.httpPort(), Setting.LISTEN_HTTP_PORT, socket -> connect(socket, pages, executor));
     }

@@ -26,7 +26,7 @@ public final class JsonPages implements Pages {
     public JsonPages(GatewayContext context, Logins logins, JsonGateway gateway) {
         this.gateway = gateway;
         this.sites = SiteCheck.of(context.config());
-        this.callers = new Callers(context.catalog(), logins);
+        this.callers = new Callers(context.catalog(), logins, context.executor());
         this.executor = context.executor();
     }
 

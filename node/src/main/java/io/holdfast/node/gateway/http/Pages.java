@@ -11,6 +11,7 @@ interface Pages {
      * Decides by its headers whether a request is accepted. The node does not store the body of a refused request.
      *
      * @throws Refusal if the request is refused
+     * @throws WouldBlock if the decision needs another thread
      */
     Opened open(RequestHead head);
 

@@ -18,8 +18,10 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPOutputStream;
@@ -39,6 +41,7 @@ class HttpConnectionTest {
     private final CompletableFuture<Answer> later = new CompletableFuture<>();
 
     private final TestInbound inbound = new TestInbound(1 << 20, 1 << 20);
+    private final Deque<Runnable> otherThread = new ArrayDeque<>();
     private EmbeddedChannel channel;
 
     @BeforeEach
@@ -69,6 +72,10 @@ class HttpConnectionTest {
     }
 
     private Pages.Opened open(RequestHead head) {
+        if (head.headers().contains("Slow")) {
+            head.headers().remove("Slow"); // each thread counts as the loop of an embedded channel
+            WouldBlock.leaveEventLoop(head, otherThread::add);
+        }
         if (head.path().equals("/refused")) {
             throw Refusal.later(ErrorReason.ERROR_REASON_OVERLOADED, "wait", Duration.ofSeconds(7));
         }
@@ -107,6 +114,33 @@ class HttpConnectionTest {
         channel.advanceTimeBy(time.toMillis(), java.util.concurrent.TimeUnit.MILLISECONDS);
         channel.runScheduledPendingTasks();
         channel.runPendingTasks();
+    }
+
+    @Test
+    void shouldKeepBodiesAndTheOrderWhileAnotherThreadDecides() {
+        String rest = " HTTP/1.1\r\nSlow: yes\r\nContent-Length: 2\r\n\r\nhi";
+        assertThat(send("POST /a" + rest + "POST /refused" + rest + "GET /c HTTP/1.1\r\n\r\n"))
+                .isEmpty();
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        otherThread.remove().run();
+        assertThat(read(channel)).contains("answer to /a");
+        otherThread.remove().run();
+
+        assertThat(read(channel)).containsSubsequence("OVERLOADED", "answer to /c");
+        assertThat(received).containsExactly("/a hi", "/c ");
+        assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void shouldAskForTheBodyOnlyAfterAnotherThreadHasDecided() {
+        assertThat(send("POST /a HTTP/1.1\r\nSlow: yes\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n"))
+                .isEmpty();
+
+        otherThread.remove().run();
+
+        assertThat(read(channel)).startsWith("HTTP/1.1 100");
+        assertThat(send("hi")).contains("answer to /a");
     }
 
     @Test
