@@ -2,6 +2,7 @@ package io.holdfast.consensus.partition;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
@@ -434,16 +435,24 @@ public final class PartitionReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> barrier() {
-        return fresh(barriers::fresh);
+        return LoopThread.offLoop(inlineBarrier(true));
     }
 
     /** Like {@link #barrier()}, but does not count as use, so that callers that repeat it do not prevent hibernation. */
     public CompletableFuture<Void> quietBarrier() {
-        ends.demand().renew();
-        return isSettled() ? barriers.fresh() : barrier();
+        return LoopThread.offLoop(inlineBarrier(false));
     }
 
-    /** Once this completes, a read from this replica is at most this much older than the acknowledged writes. */
+    /** A barrier that can complete on a {@link LoopThread}. It saves a task if the caller changes the thread anyway. */
+    public CompletableFuture<Void> inlineBarrier(boolean isUse) {
+        if (isUse || !isSettled()) {
+            return fresh(barriers::fresh);
+        }
+        ends.demand().renew();
+        return barriers.fresh();
+    }
+
+    /** The same, but a read from this replica may then be this much older than the acknowledged writes. */
     public CompletableFuture<Void> barrier(long stalenessNanosMax) {
         return fresh(() -> barriers.within(stalenessNanosMax));
     }

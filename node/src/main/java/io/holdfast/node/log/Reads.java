@@ -138,7 +138,7 @@ public final class Reads {
                             // The session may have seen the end of a transaction that is still open here.
                             return replica.stableOffset() >= seen
                                     ? CompletableFuture.completedFuture(null)
-                                    : confirmed(replica, replica.barrier(), deadline);
+                                    : confirmed(replica, replica.inlineBarrier(true), deadline);
                         });
             }
             case STALENESS_MAX -> {
@@ -146,7 +146,7 @@ public final class Reads {
                 long nanos = TimeUnit.SECONDS.toNanos(bound.getSeconds()) + bound.getNanos();
                 yield confirmed(replica, replica.barrier(nanos), deadline);
             }
-            default -> linearizable(replica, replica.barrier(), deadline, executor);
+            default -> linearizable(replica, replica.inlineBarrier(true), deadline, executor);
         };
     }
 

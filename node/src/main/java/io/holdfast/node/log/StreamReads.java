@@ -112,11 +112,7 @@ public final class StreamReads {
             if (!waits) {
                 Reads.countUse(context, replica, ReadConsistency.getDefaultInstance());
             }
-            return reads.linearizable(
-                            replica,
-                            waits ? replica.quietBarrier() : replica.barrier(),
-                            context.deadlineNanos(),
-                            Runnable::run)
+            return reads.linearizable(replica, replica.inlineBarrier(!waits), context.deadlineNanos(), Runnable::run)
                     .thenComposeAsync(
                             ok -> {
                                 long from = reads.startOffset(replica, request.getStart(), Isolation.COMMITTED);
