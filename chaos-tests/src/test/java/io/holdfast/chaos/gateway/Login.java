@@ -49,7 +49,11 @@ record Login(RunningCluster cluster, String user, boolean isEncrypted) {
     }
 
     com.rabbitmq.client.Connection amqp(AmqpClients clients) throws Exception {
-        return clients.connect(cluster.amqpAddress(NODE), factory -> {
+        return amqp(clients, NODE);
+    }
+
+    com.rabbitmq.client.Connection amqp(AmqpClients clients, int nodeId) throws Exception {
+        return clients.connect(cluster.amqpAddress(nodeId), factory -> {
             factory.useSslProtocol(tls());
             factory.setUsername(user);
             factory.setPassword(PASSWORD);
