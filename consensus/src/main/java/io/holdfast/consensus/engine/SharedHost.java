@@ -61,8 +61,6 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("partition-events", true));
     /** The groups that have a log here. */
     private final Set<GroupId> known = ConcurrentHashMap.newKeySet();
-    /** Replicas that take a checkpoint because the journal needs room. */
-    private final Set<GroupId> checkpointing = ConcurrentHashMap.newKeySet();
 
     /** Opens the journal in this folder, and starts the loop. */
     SharedHost(SharedHosts.Setup setup, Path folder, NodeLoops loops) throws IOException {
@@ -274,12 +272,12 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
         journal.shrink();
         journal.groupsThatNeedOldFiles().forEach(id -> {
             OpenGroup group = loop.groups().get(new GroupId(id));
-            if (group != null && checkpointing.add(group.id())) {
-                if (journal.group(id).isNearlyFull()) {
-                    group.machine().urgeCheckpoint();
-                }
-                checkpoint(group.id(), group.machine(), checkpoints::addForJournal)
-                        .whenComplete((ok, failure) -> checkpointing.remove(group.id()));
+            if (group != null) {
+                boolean isUrgent = journal.group(id).isNearlyFull();
+                checkpoint(
+                        group.id(),
+                        group.machine(),
+                        task -> checkpoints.addForJournal(group.machine(), isUrgent, task));
             }
         });
     }

@@ -3,6 +3,8 @@ package io.holdfast.consensus.raft;
 import io.holdfast.consensus.ThreadPools;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -29,6 +31,7 @@ public final class CheckpointQueue {
     private final Pause pause;
     private final Deque<Waiting> requested = new ArrayDeque<>();
     private final Deque<Waiting> forJournal = new ArrayDeque<>();
+    private final Set<GroupMachine> holdingOldFiles = ConcurrentHashMap.newKeySet();
     private int running;
     private boolean isJournalsTurn;
 
@@ -46,8 +49,28 @@ public final class CheckpointQueue {
         add(requested, checkpoint);
     }
 
-    /** Adds a checkpoint that lets the journal drop files. However many wait, a requested one does not wait for all of them. It must not throw. */
-    public void addForJournal(Runnable checkpoint) {
+    /**
+     * Adds a checkpoint that lets the journal drop files, unless one of this machine waits or runs. It must not throw.
+     *
+     * @param isUrgent whether the machine's log is nearly full
+     */
+    public void addForJournal(GroupMachine machine, boolean isUrgent, Runnable checkpoint) {
+        if (isUrgent) {
+            machine.urgeCheckpoint();
+        }
+        if (holdingOldFiles.add(machine)) {
+            addForJournal(() -> {
+                try {
+                    checkpoint.run();
+                } finally {
+                    holdingOldFiles.remove(machine);
+                }
+            });
+        }
+    }
+
+    /** However many of these wait, a requested one does not wait for all of them. */
+    void addForJournal(Runnable checkpoint) {
         add(forJournal, checkpoint);
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.files;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,11 +10,15 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 
-/** Creates Ratis' folder for a replica that comes from another engine. */
+/** Ratis' folder of a replica. */
 public final class RaftFolder {
     private RaftFolder() {}
 
-    /** Creates the folder with a vote and without a log. It is on disk when this returns. */
+    public static Path of(Path storage, GroupId group) {
+        return storage.resolve(group.uuid().toString());
+    }
+
+    /** Creates it with a vote and without a log, for a replica from another engine. It is on disk when this returns. */
     public static void create(Path folder, long term, RaftPeerId votedFor) throws IOException {
         DurableDirectory.create(folder);
         try (RaftStorage storage = RaftStorage.newBuilder()

@@ -235,17 +235,13 @@ public final class RatisHost implements GroupHost, Closeable {
 
     /** The folder of a group's Raft log and votes. */
     private Path folder(GroupId group) {
-        return folder(storage, group);
-    }
-
-    private static Path folder(Path storage, GroupId group) {
-        return storage.resolve(group.uuid().toString());
+        return RaftFolder.of(storage, group);
     }
 
     /** The Raft log of the metadata in the folder of a host that does not run. It is never in the journal. */
     public static ClosedLog metadataLog(Path storage) {
         return new ClosedRatisLog(
-                (index, to) -> RaftLogFiles.forEachAfter(folder(storage, GroupId.METADATA), index, to));
+                (index, to) -> RaftLogFiles.forEachAfter(RaftFolder.of(storage, GroupId.METADATA), index, to));
     }
 
     @Override

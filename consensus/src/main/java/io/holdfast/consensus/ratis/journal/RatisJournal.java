@@ -7,6 +7,7 @@ import io.holdfast.consensus.raft.CheckpointQueue;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.ratis.LogInstallation;
+import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.storage.journal.Journal;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
@@ -21,7 +22,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -48,7 +48,6 @@ public final class RatisJournal implements Closeable {
     private final Setup setup;
     private final MeasuredMemory indexMemory;
     private final Map<UUID, JournalRaftLog> open = new ConcurrentHashMap<>();
-    private final Set<GroupMachine> checkpointing = ConcurrentHashMap.newKeySet();
     private final Executor payloadThreads =
             ThreadPools.upTo(PAYLOAD_THREADS, new DefaultThreadFactory("raft-payloads", true));
     private final CheckpointQueue checkpoints = new CheckpointQueue(
@@ -80,7 +79,7 @@ public final class RatisJournal implements Closeable {
     }
 
     public GroupLogStore storeOf(GroupId group) {
-        return new GroupLogStore(this, group, storage.resolve(group.uuid().toString()));
+        return new GroupLogStore(this, group, RaftFolder.of(storage, group));
     }
 
     public JournalHealth health() {
@@ -176,27 +175,17 @@ public final class RatisJournal implements Closeable {
         for (UUID id : journal.groupsThatNeedOldFiles()) {
             JournalRaftLog log = open.get(id);
             if (log != null) {
-                requestCheckpoint(log.machine(), journal.group(id).isNearlyFull());
+                checkpoints.addForJournal(
+                        log.machine(), journal.group(id).isNearlyFull(), () -> checkpoint(log.machine()));
             }
         }
     }
 
-    private void requestCheckpoint(GroupMachine machine, boolean isUrgent) {
-        if (isUrgent) {
-            machine.urgeCheckpoint();
-        }
-        if (checkpointing.add(machine)) {
-            checkpoints.addForJournal(() -> checkpoint(machine));
-        }
-    }
-
-    private void checkpoint(GroupMachine machine) {
+    private static void checkpoint(GroupMachine machine) {
         try {
             machine.checkpoint();
         } catch (IOException | RuntimeException e) {
             machine.withdraw(e);
-        } finally {
-            checkpointing.remove(machine);
         }
     }
 
