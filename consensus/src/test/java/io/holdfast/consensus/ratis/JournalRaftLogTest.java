@@ -217,6 +217,9 @@ class JournalRaftLogTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldStopOnlyTheReplicasThatNeedALostJournal(boolean isDeleted) throws Exception {
+        settings = JournalSettings.ofSize(16 << 20, Duration.ofDays(1)); // so that it has only one file
+        stop();
+        start();
         hibernate(one);
         other.open(host);
         other.append(1, 0, 3, -1);
