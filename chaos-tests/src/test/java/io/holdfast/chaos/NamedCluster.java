@@ -31,7 +31,7 @@ public final class NamedCluster extends RunningCluster {
         this.settings = settings;
     }
 
-    /** @param settings each {@code key=value} */
+    /** Starts no node. Each setting is {@code key=value} */
     public static NamedCluster create(Path folder, List<String> settings) throws IOException {
         LocalCluster layout = LocalCluster.createOnFreePorts(folder, 3, List.of());
         CertificateAuthority authority =

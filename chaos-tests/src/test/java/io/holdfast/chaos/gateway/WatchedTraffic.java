@@ -4,6 +4,7 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.rabbitmq.client.Channel;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.NamedCluster;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -89,9 +89,9 @@ final class WatchedTraffic {
     /** Another JDK may have other methods. */
     private static void checkDetection(BlockingCalls calls) throws InterruptedException {
         List<Callable<?>> examples = List.of(
-                () -> InetAddress.getByName("node-1"),
-                () -> InetAddress.getByName("node-1"), // from the cache
-                () -> InetAddress.getByName("127.0.0.1").getHostName(),
+                () -> InetAddress.getAllByName("node-1"),
+                () -> InetAddress.getAllByName("node-1"), // from the cache
+                () -> InetAddress.getByAddress(new byte[] {127, 0, 0, 1}).getHostName(),
                 () -> Files.readString(Path.of(System.getProperty(NamedCluster.HOSTS_PROPERTY))),
                 () -> new CountDownLatch(1).await(1, TimeUnit.SECONDS));
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -123,14 +123,30 @@ final class WatchedTraffic {
     private void receive() {
         for (OpenDelivery delivery : OpenDelivery.values()) {
             if (delivery != OpenDelivery.KAFKA) { // it would read without a pause
-                AtomicBoolean hasArrived = new AtomicBoolean();
-                new Thread(new FutureTask<>(() -> delivery.receive(login, scene, () -> hasArrived.set(true)))).start();
-                await("a message over " + delivery, PATIENCE, () -> {
-                    Patience.await(() -> subjects.publishMessage(scene.name, "b"));
-                    return hasArrived.get();
-                });
+                receive(delivery);
             }
         }
+    }
+
+    /** Connects again after a refusal: a node checks only one password at a time. */
+    private void receive(OpenDelivery delivery) {
+        AtomicBoolean hasArrived = new AtomicBoolean();
+        new Thread(() -> {
+                    while (!hasArrived.get()) {
+                        try {
+                            System.out.println(
+                                    delivery + ": " + delivery.receive(login, scene, () -> hasArrived.set(true)));
+                        } catch (Exception | AssertionError e) {
+                            System.out.println(delivery + ": " + e);
+                        }
+                        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
+                    }
+                })
+                .start();
+        await("a message over " + delivery, PATIENCE, () -> {
+            Patience.await(() -> subjects.publishMessage(scene.name, "b"));
+            return hasArrived.get();
+        });
     }
 
     private void publish() throws Exception {
