@@ -2,7 +2,6 @@ package io.holdfast.chaos.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
-import io.holdfast.chaos.history.Event.Type;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +43,7 @@ public final class KeyOrderChecker implements Checker {
     private final Map<String, Long> lastAcknowledged = new HashMap<>();
     private final Map<String, Receiver> receivers = new TreeMap<>();
 
-    private record Sent(String key, Type outcome) {}
+    private record Sent(String key, Event.Type outcome) {}
 
     /** A reader, or all members of a group. */
     private static final class Receiver {
@@ -71,7 +70,7 @@ public final class KeyOrderChecker implements Checker {
         findings.count(event);
         if (event.f().equals(PRODUCE)) {
             produced(event);
-        } else if (event.type() == Type.OK) {
+        } else if (event.type() == Event.Type.OK) {
             Receiver receiver = receivers.computeIfAbsent(event.value().get(0).asText(), name -> new Receiver());
             receiver.isFinal |= event.f().equals(STORED);
             for (JsonNode value : event.value().get(1)) {
@@ -88,7 +87,7 @@ public final class KeyOrderChecker implements Checker {
         String key = event.value().get(0).asText();
         long value = event.value().get(1).asLong();
         sent.put(value, new Sent(key, event.type()));
-        if (event.type() == Type.OK) {
+        if (event.type() == Event.Type.OK) {
             lastAcknowledged.merge(key, value, Math::max);
         }
     }
@@ -150,11 +149,11 @@ public final class KeyOrderChecker implements Checker {
     private void finish(long value, Sent known) {
         String record = "value " + value + " of key " + known.key;
         boolean wasRead = receivers.values().stream().anyMatch(receiver -> receiver.got.containsKey(value));
-        if (wasRead && known.outcome == Type.FAIL) {
+        if (wasRead && known.outcome == Event.Type.FAIL) {
             findings.add("aborted-read", record + " was read, but its send failed");
         }
         // A record without an answer can be stored after the final reads, but not after a later one of its key.
-        if (known.outcome == Type.OK || (wasRead && value < lastAcknowledged.getOrDefault(known.key, value))) {
+        if (known.outcome == Event.Type.OK || (wasRead && value < lastAcknowledged.getOrDefault(known.key, value))) {
             receivers.forEach((name, receiver) -> {
                 if (!receiver.got.containsKey(value)) {
                     findings.add(receiver.isFinal ? "lost-write" : "skipped", record + " did not reach " + name);

@@ -6,15 +6,14 @@ import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.environment.ContainerEnvironment;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.environment.ProcessEnvironment;
+import io.holdfast.chaos.environment.Sandbox;
 import io.holdfast.chaos.report.Report;
 import io.holdfast.chaos.scenario.Outcome;
 import io.holdfast.chaos.scenario.Runner;
 import io.holdfast.chaos.scenario.Scenario;
 import io.holdfast.chaos.scenario.Scenarios;
 import io.holdfast.chaos.scenario.Workloads;
-import io.holdfast.cli.Output;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,9 +44,11 @@ final class OneScenario {
         Workloads.Choice choice = Workloads.Choice.valueOf(args[5]);
         Runner runner =
                 new Runner((where, what) -> layOut(where, what, args[4], jvm), Long.parseLong(args[2]), length, choice);
-        Thread watcher = new Thread(() -> endWithCommand(folder, args[4]), "command");
-        watcher.setDaemon(true);
-        watcher.start();
+        Sandbox.endWithParent(() -> {
+            if (!args[4].isEmpty()) {
+                ContainerEnvironment.removeLeftovers(folder.resolve("nodes"));
+            }
+        });
         try {
             Outcome outcome = runner.run(scenario, folder);
             Report.write(outcome, choice, length);
@@ -64,20 +65,6 @@ final class OneScenario {
             Files.writeString(folder.resolve("broken"), Throwables.getStackTraceAsString(e));
             System.exit(1);
         }
-    }
-
-    /** Leaves no node behind if the command that has started this process is killed. */
-    private static void endWithCommand(Path folder, String image) {
-        try {
-            System.in.transferTo(OutputStream.nullOutputStream());
-            if (!image.isEmpty()) {
-                ContainerEnvironment.removeLeftovers(folder.resolve("nodes"));
-            }
-        } catch (IOException e) {
-            Output.error("holdfast: containers may be left: " + e.getMessage());
-        }
-        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-        Runtime.getRuntime().halt(1);
     }
 
     private static Environment layOut(Path folder, Scenario scenario, String image, List<String> jvm)

@@ -1,6 +1,9 @@
 package io.holdfast.chaos.environment;
 
+import io.holdfast.cli.Output;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -76,6 +79,27 @@ public final class Sandbox {
             kill(children);
         }
         return process.onExit().join().exitValue();
+    }
+
+    /**
+     * For a command of {@link #run}: ends this process and its children if its parent is killed.
+     *
+     * @param others ends what is not a child process
+     */
+    public static void endWithParent(Closeable others) {
+        Thread watcher = new Thread(() -> awaitEndOfParent(others), "parent");
+        watcher.setDaemon(true);
+        watcher.start();
+    }
+
+    private static void awaitEndOfParent(Closeable others) {
+        try (others) {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            Output.error("holdfast: nodes may be left: " + e.getMessage());
+        }
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().halt(1);
     }
 
     /** The wait has a limit, because a dead orphan counts as alive until the first process of the machine reaps it. */

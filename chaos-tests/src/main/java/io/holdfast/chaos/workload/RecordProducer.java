@@ -3,7 +3,7 @@ package io.holdfast.chaos.workload;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
 import io.holdfast.chaos.check.KeyOrderChecker;
-import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Event;
 import io.holdfast.v1.ProduceRequest;
 import io.holdfast.v1.ProduceResponse;
 import io.holdfast.v1.ProduceResult;
@@ -55,7 +55,7 @@ final class RecordProducer implements Workload.Step {
         } catch (StatusException e) {
             isRetry = random.nextInt(GIVE_UP_ONE_IN) != 0;
             if (!isRetry) {
-                completeAll(Type.INFO, Workload.error(e));
+                completeAll(Event.Type.INFO, Workload.error(e));
             }
         }
         if (timeout.equals(TIMEOUT)) {
@@ -108,28 +108,31 @@ final class RecordProducer implements Workload.Step {
                 boolean isCertain = result.getError().getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
                 complete(
                         one,
-                        isCertain ? Type.FAIL : Type.INFO,
+                        isCertain ? Event.Type.FAIL : Event.Type.INFO,
                         Map.of("error", result.getError().getMessage()));
             } else {
-                complete(one, Type.OK, Map.of("partition", result.getPartition(), "duplicate", result.getDuplicate()));
+                complete(
+                        one,
+                        Event.Type.OK,
+                        Map.of("partition", result.getPartition(), "duplicate", result.getDuplicate()));
                 acknowledged.add(one.value);
                 workload.succeeded(one.beganNanos);
             }
         }
     }
 
-    private void completeAll(Type type, Map<String, ?> more) {
+    private void completeAll(Event.Type type, Map<String, ?> more) {
         waiting.forEach(one -> complete(one, type, more));
         waiting.clear();
     }
 
-    private void complete(Waiting one, Type type, Map<String, ?> more) {
+    private void complete(Waiting one, Event.Type type, Map<String, ?> more) {
         workload.history().complete(one.process, type, KeyOrderChecker.PRODUCE, List.of(one.key, one.value), more);
     }
 
     /** Without a retry in progress, the records that wait have {@code send_again}, so they must never be stored. */
     @Override
     public void close() {
-        completeAll(isRetry ? Type.INFO : Type.FAIL, Map.of());
+        completeAll(isRetry ? Event.Type.INFO : Event.Type.FAIL, Map.of());
     }
 }

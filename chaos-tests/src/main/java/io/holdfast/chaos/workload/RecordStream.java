@@ -2,7 +2,7 @@ package io.holdfast.chaos.workload;
 
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
-import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.History;
 import java.time.Duration;
 import java.util.Map;
@@ -72,7 +72,7 @@ abstract class RecordStream<C extends BlockingClientCall<?, R>, R> implements Wo
         close();
         long process = history.newProcess();
         history.invoke(process, f, null);
-        history.complete(process, Type.FAIL, f, null, error);
+        history.complete(process, Event.Type.FAIL, f, null, error);
         Workload.pause(RecordWorkload.PAUSE_MS);
     }
 

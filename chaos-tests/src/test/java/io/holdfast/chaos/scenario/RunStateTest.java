@@ -2,7 +2,7 @@ package io.holdfast.chaos.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.chaos.history.Event.Type;
+import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.History;
 import io.holdfast.chaos.report.Report;
 import java.io.IOException;
@@ -59,7 +59,7 @@ class RunStateTest {
         try (History history = new History(file, System.nanoTime())) {
             for (int value = 0; value < offsets.length; value++) {
                 history.invoke(0, "send", List.of(List.of("send", 0, value)));
-                history.complete(0, Type.OK, "send", List.of(List.of("send", 0, List.of(offsets[value], value))));
+                history.complete(0, Event.Type.OK, "send", List.of(List.of("send", 0, List.of(offsets[value], value))));
             }
         }
         Files.writeString(file, "{\"index\":", StandardOpenOption.APPEND);

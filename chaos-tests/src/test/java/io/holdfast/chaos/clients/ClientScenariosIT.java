@@ -1,0 +1,85 @@
+package io.holdfast.chaos.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.holdfast.chaos.NodeArchive;
+import io.holdfast.chaos.environment.Sandbox;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The clients of all languages run at once, while nodes are killed and cut off, and partitions are added. Each record is stored once and in
+ * the order of its key, readers get it once, and groups and workers skip none.
+ */
+@Tag("alone")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class ClientScenariosIT {
+    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime() >>> 10);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
+    @Test
+    void shouldSurviveACutAndAKill() throws Exception {
+        run(false);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSurviveTheCutAndTheKillOfEachNode() throws Exception {
+        run(true);
+    }
+
+    private void run(boolean isLong) throws Exception {
+        assumeTrue(
+                succeeds("sh", "-c", ClientScenarios.PYTHON + " -c 'import grpc, google.protobuf'"),
+                "needs python3-grpcio and python3-protobuf");
+        assumeTrue(Files.exists(Path.of("../client/node/dist")), "needs npm ci --prefix client/node");
+        assumeTrue(
+                Files.exists(Path.of("../client/go/holdfastv1"))
+                        && Files.exists(Path.of("/usr/share/gocode/src/google.golang.org/grpc")),
+                "needs Go's stubs and libraries: see docs/guide/go.md");
+        String driver = folder.resolve(ClientScenarios.GO_DRIVER).toString();
+        assertThat(succeeds(
+                        "../client/go/debian-go.sh",
+                        "build",
+                        "-ldflags=-w",
+                        "-o",
+                        driver,
+                        "holdfast.invalid/client/internal/driver"))
+                .as(Files.readString(folder.resolve("output")))
+                .isTrue();
+        List<String> jvm = new ArrayList<>(NodeArchive.SHORT_RUN);
+        jvm.addAll(NodeArchive.options());
+        List<String> command = new ArrayList<>(jvm);
+        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx512m", "-Dlogback.configurationFile=holdfast-logback.xml", "-Dholdfast.log=ERROR"));
+        command.addAll(List.of("-cp", NodeArchive.classPath(), ClientScenarios.class.getName()));
+        command.addAll(List.of(folder.toString(), Long.toString(SEED), Boolean.toString(isLong)));
+        command.addAll(jvm);
+
+        Sandbox.run(Sandbox.command(), command, () -> false);
+
+        assertThat(Files.readString(folder.resolve("result")))
+                .as("seed %d; the history and the logs are in %s", SEED, folder)
+                .isEqualTo(ClientScenarios.PASSED);
+    }
+
+    private boolean succeeds(String... command) throws Exception {
+        return new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(folder.resolve("output").toFile())
+                        .start()
+                        .waitFor()
+                == 0;
+    }
+}
