@@ -1,5 +1,6 @@
 package io.holdfast.node.records;
 
+import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.ConnectionMemory;
 import java.time.Duration;
@@ -11,14 +12,15 @@ import java.util.function.LongSupplier;
 
 /**
  * The records that a member has got but not acknowledged, and how many more it may get. Unless the client has chosen a size, the window is
- * what it has acknowledged in the last one or two seconds. So it doubles with each round trip until the client is the limit. One thread at
- * a time.
+ * what it has acknowledged in the last one or two seconds. It is a multiple of that if the client has needed only a part of a second. One thread
+ * at a time.
  */
 final class DeliveryWindow {
     static final int RECORDS_MAX = 10_000;
 
     private static final long BYTES_MAX = 8 << 20;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int GROWTH_MAX = 8;
     private static final int RESPONSE_HEAP_BYTES = 80;
 
     private final int chosenSize;
@@ -30,8 +32,17 @@ final class DeliveryWindow {
     private long openBytes;
     private long progressNanos;
     private long period;
-    private long inThisPeriod;
-    private long inLastPeriod;
+    private Work inThisPeriod = Work.NONE;
+    private Work inLastPeriod = Work.NONE;
+
+    /** Acknowledged records, and the time that the client has needed for them. */
+    private record Work(long records, long nanos) {
+        static final Work NONE = new Work(0, 0);
+
+        Work plus(Work other) {
+            return new Work(records + other.records, nanos + other.nanos);
+        }
+    }
 
     /** The records of one response. The stream had {@code before} records before them. */
     private static final class Sent {
@@ -71,7 +82,9 @@ final class DeliveryWindow {
             return (int) (chosenSize - (sent - processed));
         }
         advancePeriod();
-        long size = Math.min(RECORDS_MAX, 1 + inThisPeriod + inLastPeriod);
+        Work recent = inThisPeriod.plus(inLastPeriod);
+        long growth = Longs.constrainToRange(PERIOD_NANOS / (recent.nanos + 1), 1, GROWTH_MAX);
+        long size = Math.min(RECORDS_MAX, 1 + growth * recent.records);
         long free = size - (sent - processed);
         // Otherwise each small acknowledgement would cause a small read.
         return free < (size + 3) / 4 || openBytes >= BYTES_MAX ? 0 : (int) free;
@@ -80,8 +93,8 @@ final class DeliveryWindow {
     private void advancePeriod() {
         long now = Math.floorDiv(clock.getAsLong(), PERIOD_NANOS);
         if (now != period) {
-            inLastPeriod = now == period + 1 ? inThisPeriod : 0;
-            inThisPeriod = 0;
+            inLastPeriod = now == period + 1 ? inThisPeriod : Work.NONE;
+            inThisPeriod = Work.NONE;
             period = now;
         }
     }
@@ -112,7 +125,7 @@ final class DeliveryWindow {
             return;
         }
         advancePeriod();
-        inThisPeriod += count - processed;
+        inThisPeriod = inThisPeriod.plus(new Work(count - processed, stalled().toNanos()));
         progressNanos = clock.getAsLong();
         while (processed < count) {
             Sent first = open.element();

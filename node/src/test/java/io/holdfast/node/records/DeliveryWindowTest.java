@@ -29,10 +29,19 @@ class DeliveryWindowTest {
     }
 
     @Test
-    void shouldDoubleForAFastClientUpToItsLimit() {
-        assertThat(IntStream.range(0, 16).map(i -> roundTrip()).toArray())
-                .startsWith(1, 2, 4, 8)
-                .endsWith(8_192, 10_000, 10_000);
+    void shouldGrowForAFastClientUpToItsLimit() {
+        assertThat(IntStream.range(0, 7).map(i -> roundTrip()).toArray())
+                .containsExactly(1, 9, 81, 729, 6_561, 10_000, 10_000);
+    }
+
+    @Test
+    void shouldStaySmallForASlowClient() {
+        for (int processed = 1; processed <= 5; processed++) {
+            window.add(new long[window.room()], 0, offset -> {});
+            pass(10);
+            window.acknowledge(processed);
+            assertThat(window.room()).isBetween(1, 2);
+        }
     }
 
     @Test
