@@ -8,7 +8,7 @@ from ._api import Message, encode, seconds
 from ._cluster import Cluster
 from ._errors import HoldfastError, closed_error, item_error, with_outcome
 from ._link import SILENCE_SECONDS, Link
-from ._waiting import Monitor
+from ._waiting import Monitor, log
 
 _SETTLEMENTS_MAX = 1000
 
@@ -19,7 +19,7 @@ class Lease:
         self.request = self.encode("EXTEND", delay=self.seconds)
         self.due = monotonic() + self.seconds / 3
         self.deadline = math.inf  # of the settlement
-        self.is_settled = self.is_in_doubt = False
+        self.is_settled = self.is_in_doubt = self.warns = False
         self.error: HoldfastError | None = None
 
     def encode(self, outcome: str, **fields: object) -> bytes:
@@ -44,13 +44,13 @@ class Leases:
             self.held.add(lease)
             self.monitor.notify_all()
 
-    def settle(self, lease: Lease, outcome: str, **fields: object) -> bool:
-        """False if the lease has a settlement already."""
+    def settle(self, lease: Lease, outcome: str, *, warns: bool, **fields: object) -> bool:
+        """False if the lease has a settlement already. With `warns`, a failure goes to the log."""
         with self.monitor:
             if lease.is_settled:
                 return False
-            lease.request = lease.encode(outcome, **fields)
-            lease.is_settled, lease.error = True, None
+            lease.request = lease.encode(outcome, even_if_expired=outcome == "ACCEPT", **fields)
+            lease.is_settled, lease.warns, lease.error = True, warns, None
             lease.due, lease.deadline = 0, monotonic() + self._timeout
             self.add(lease)
             return True
@@ -58,9 +58,8 @@ class Leases:
     def close(self) -> None:
         self._link.close()
         with self.monitor:
-            for lease in self.held:
-                lease.error = closed_error("UNKNOWN")
-            self.held.clear()
+            for lease in list(self.held):
+                self._apply(lease, closed_error("UNKNOWN"))
             self.monitor.notify_all()
 
     def _run(self) -> None:
@@ -74,7 +73,7 @@ class Leases:
                 errors = [failure] * len(requests)
             with self.monitor:
                 for (lease, request), error in zip(requests.items(), errors, strict=True):
-                    if lease.request is request:
+                    if lease.request is request and lease in self.held:
                         self._apply(lease, error)
                 self.monitor.notify_all()
             if passing := next((error for error in errors if error and error.retry_after is not None), None):
@@ -97,5 +96,7 @@ class Leases:
             is_unknown = error and lease.is_in_doubt and error.reason != "LEASE_LOST"
             lease.error = with_outcome(error, "UNKNOWN") if error and is_unknown else error
             self.held.discard(lease)
+            if error and lease.warns:
+                log.warning("a job is not settled, so the group may deliver it again: %s", lease.error)
         else:
             lease.due = monotonic() + lease.seconds / 3

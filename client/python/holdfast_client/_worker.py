@@ -13,7 +13,7 @@ from ._leases import Lease, Leases
 from ._link import SILENCE_SECONDS
 from ._receiver import Receiver
 from ._records import Start, new_group, to_record
-from ._waiting import Closable, Items, Steps, Wait, log, positive
+from ._waiting import Closable, Items, Steps, Wait, positive
 
 _POLL_SECONDS = 1  # a close waits for the poll, because the records of a cancelled one can stay leased
 
@@ -24,16 +24,16 @@ def _ending(cause: BaseException | None) -> tuple[str, str]:
 
 
 class BaseJob(Closable):
-    def __init__(self, leases: Leases, topic: str, delivery: Message) -> None:
+    def __init__(self, leases: Leases, topic: str, delivery: Message, is_last: bool) -> None:
         self.record = to_record(topic, delivery.record)
         self.delivery_count: int = delivery.delivery_count
         self.failure_count: int = delivery.failure_count
-        self._leases, self._lease = leases, Lease(delivery)
+        self._leases, self._lease, self._is_last = leases, Lease(delivery), is_last
         leases.add(self._lease)
 
     def _accept(self) -> Steps[None]:
         """The job is done. The group never delivers it again."""
-        return self._settle("ACCEPT", even_if_expired=True)
+        return self._settle("ACCEPT")
 
     def _retry(self, reason: str = "", *, delay: timedelta | float | None = None) -> Steps[None]:
         """The job has failed. It comes again after the delay, or is a dead letter if it has failed too often."""
@@ -48,21 +48,20 @@ class BaseJob(Closable):
         return self._settle("RELEASE")
 
     def _settle(self, outcome: str, **fields: object) -> Steps[None]:
-        if not self._leases.settle(self._lease, outcome, **fields):
+        if not self._leases.settle(self._lease, outcome, warns=False, **fields):
             raise HoldfastError("LEASE_LOST", "NOT_APPLIED", "the job is settled already, or its worker is closed")
-        yield Wait(self._leases.monitor, lambda: self._lease not in self._leases.held)
+        yield self._result()
         if self._lease.error:
             raise self._lease.error
 
     def _close(self, cause: BaseException | None) -> Steps[None]:
-        if not self._lease.is_settled:
-            outcome, reason = _ending(cause)
-            try:
-                yield from self._accept() if cause is None else self._settle(outcome, reason=reason)
-            except HoldfastError as error:
-                if error.retry_after is None and error.reason != "LEASE_LOST":
-                    raise
-                log.warning("the group may deliver offset %d again: %s", self.record.offset, error)
+        """The settlements of a poll share calls: only its last job waits for the result."""
+        outcome, reason = ("ACCEPT", "") if cause is None else _ending(cause)
+        if self._leases.settle(self._lease, outcome, warns=True, reason=reason) and self._is_last:
+            yield self._result()
+
+    def _result(self) -> Wait:
+        return Wait(self._leases.monitor, lambda: self._lease not in self._leases.held)
 
 
 J = TypeVar("J", bound=BaseJob)
@@ -108,7 +107,9 @@ class BaseWorker(Receiver[J]):
             response = self._link.call("QueueService/Poll", self._request + tail, SILENCE_SECONDS)
             self._group_id = response.group_id or self._group_id
             with self._monitor:
-                self._inbox.extend(self._job_class(self._leases, self._topic, one) for one in response.deliveries)
+                for count, delivery in enumerate(response.deliveries, 1):
+                    is_last = count == len(response.deliveries)
+                    self._inbox.append(self._job_class(self._leases, self._topic, delivery, is_last))
                 self._responses += 1
                 self._monitor.notify_all()
                 self._monitor.wait_for(lambda: self._is_stopped or self._waiting_loops > len(self._inbox))
@@ -141,7 +142,7 @@ class BaseWorker(Receiver[J]):
             with self._monitor, self._leases.monitor:
                 untouched = {job._lease for job in self._inbox}
                 for lease in list(self._leases.held):
-                    self._leases.settle(lease, "RELEASE" if lease in untouched else outcome, reason=reason)
+                    self._leases.settle(lease, "RELEASE" if lease in untouched else outcome, warns=True, reason=reason)
             yield Wait(self._leases.monitor, lambda: not self._leases.held, SILENCE_SECONDS)
         finally:
             self._abort()

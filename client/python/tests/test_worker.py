@@ -61,6 +61,20 @@ class WorkerTest(WithTopic):
         with self.fails("LEASE_LOST"):
             job.reject()
 
+    def test_works_through_a_poll_without_waiting_for_each_accept(self):
+        self.produce(range(3))
+        relay = self.relay()
+        with self.worker(self.connect(relay.address), prefetch=3, lease=3600) as worker:
+            relay.kill()
+            for job in worker.jobs(limit=2):
+                with job:
+                    pass
+            relay.is_down = False
+            next_job(worker).release()
+
+        self.assertEqual(next_job(self.worker()).record.value, b"2")
+        self.assertIsNone(job._lease.error)
+
     def test_serves_several_threads(self):
         self.produce(range(40))
         done = []
