@@ -100,6 +100,10 @@ final class GrpcGateway implements SubjectGateway {
         channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
+    Channel channel() {
+        return channel;
+    }
+
     private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
         try {
             return ClientCalls.blockingUnaryCall(

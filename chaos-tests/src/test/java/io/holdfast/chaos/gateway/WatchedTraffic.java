@@ -5,7 +5,9 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import com.rabbitmq.client.Channel;
+import io.grpc.StatusException;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.NamedCluster;
 import io.holdfast.chaos.RunningCluster;
@@ -17,6 +19,10 @@ import io.holdfast.client.PushConfig;
 import io.holdfast.client.PushFormat;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.v1.ConsumeRequest;
+import io.holdfast.v1.FollowRequest;
+import io.holdfast.v1.ProduceRequest;
+import io.holdfast.v1.RecordServiceGrpc;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -73,6 +79,7 @@ final class WatchedTraffic {
         cluster.start(1, 2, 3);
         WatchedTraffic traffic = new WatchedTraffic(cluster);
         traffic.useLog();
+        traffic.useRecordService();
         traffic.receive();
         traffic.publish();
         traffic.useQueue();
@@ -116,6 +123,49 @@ final class WatchedTraffic {
                 Patience.await(() -> gateway.publish(scene.name, "a"));
                 Patience.await(() -> gateway.read(scene.name));
             }
+        }
+    }
+
+    private void useRecordService() {
+        try (GrpcGateway gateway = new GrpcGateway(login)) {
+            RunningCluster.await("the calls of RecordService", RunningCluster.PATIENCE, () -> {
+                try {
+                    produceFollowAndConsume(RecordServiceGrpc.newBlockingV2Stub(gateway.channel()));
+                    return true;
+                } catch (StatusException | InterruptedException e) {
+                    e.printStackTrace();
+                    return false;
+                }
+            });
+        }
+    }
+
+    private void produceFollowAndConsume(RecordServiceGrpc.RecordServiceBlockingV2Stub records)
+            throws StatusException, InterruptedException {
+        ProduceRequest.Builder request = ProduceRequest.newBuilder().setTopic(scene.name);
+        request.addRecordsBuilder().setValue(ByteString.copyFromUtf8("a"));
+        request.setProducer(records.produce(request.build()).getProducer()).setSequence(1);
+        assertThat(records.produce(request.build()).getResultsCount()).isOne();
+
+        var reader = records.follow(FollowRequest.newBuilder()
+                .setTopic(scene.name)
+                .setStopAtEnd(true)
+                .build());
+        while (reader.hasNext()) {
+            reader.read();
+        }
+
+        var member = records.consume();
+        ConsumeRequest.Builder open = ConsumeRequest.newBuilder();
+        open.getOpenBuilder().setGroup("streaming").addTopics(scene.name).getCreateWithBuilder();
+        member.write(open.build());
+        for (int count = 0; count == 0; ) {
+            count = member.read().getRecordsCount();
+        }
+        member.write(ConsumeRequest.newBuilder().setProcessed(1).build());
+        member.halfClose();
+        while (member.hasNext()) {
+            member.read();
         }
     }
 

@@ -161,7 +161,7 @@ final class MemberSession {
         // A first heartbeat that is still in progress would join again.
         return CompletableFuture.allOf(committed, joining)
                 .handle((ok, failure) -> id)
-                .thenCompose(this::remove)
+                .thenComposeAsync(this::remove, call.shared.node().executor())
                 .thenCompose(ok -> committed);
     }
 
