@@ -26,6 +26,8 @@ import io.holdfast.client.Permission.ResourceType;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.v1.BindRequest;
 import io.holdfast.v1.Binding;
+import io.holdfast.v1.ConsumeOpen;
+import io.holdfast.v1.ConsumeRequest;
 import io.holdfast.v1.DeclareExchangeRequest;
 import io.holdfast.v1.DeleteExchangeRequest;
 import io.holdfast.v1.DeleteRetainedRequest;
@@ -103,21 +105,28 @@ class EveryCallIT extends HealthyCluster {
 
     /** For the calls that refuse an empty request to everybody. */
     private static final Map<String, Message> REQUESTS = Map.of(
-            "Bind", BindRequest.newBuilder().setBinding(BINDING).build(),
-            "Unbind", UnbindRequest.newBuilder().setBinding(BINDING).build(),
+            "Bind",
+            BindRequest.newBuilder().setBinding(BINDING).build(),
+            "Unbind",
+            UnbindRequest.newBuilder().setBinding(BINDING).build(),
             "DeclareExchange",
-                    DeclareExchangeRequest.newBuilder()
-                            .setExchange(Exchange.newBuilder().setName("missing"))
-                            .build(),
-            "Subscribe", SubscribeRequest.newBuilder().addSubjects("missing").build(),
+            DeclareExchangeRequest.newBuilder()
+                    .setExchange(Exchange.newBuilder().setName("missing"))
+                    .build(),
+            "Consume",
+            ConsumeRequest.newBuilder()
+                    .setOpen(ConsumeOpen.getDefaultInstance())
+                    .build(),
+            "Subscribe",
+            SubscribeRequest.newBuilder().addSubjects("missing").build(),
             "RequestReply",
-                    RequestReplyRequest.newBuilder()
-                            .setRecord(Record.newBuilder().setSubject("missing"))
-                            .build(),
+            RequestReplyRequest.newBuilder()
+                    .setRecord(Record.newBuilder().setSubject("missing"))
+                    .build(),
             "DeleteRetained",
-                    DeleteRetainedRequest.newBuilder().setFilter("missing").build(),
+            DeleteRetainedRequest.newBuilder().setFilter("missing").build(),
             "DeleteExchange",
-                    DeleteExchangeRequest.newBuilder().setName("missing").build());
+            DeleteExchangeRequest.newBuilder().setName("missing").build());
 
     /** A snapshot has the permissions of its topic, so it must exist. */
     private static final Map<String, Message> SNAPSHOT_REQUESTS = Map.of(
