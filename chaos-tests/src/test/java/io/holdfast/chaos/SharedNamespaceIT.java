@@ -3,8 +3,10 @@ package io.holdfast.chaos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.rabbitmq.client.Channel;
+import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.DeclaredQueue;
 import io.holdfast.client.HoldfastClient;
@@ -17,12 +19,18 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.RecordHeader;
 import io.nats.client.impl.Headers;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.TemporaryTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users who share the namespace "/", {@code amq.topic} and the generated names of queues. Each has its own subjects and other names. */
@@ -38,7 +46,7 @@ class SharedNamespaceIT extends TenantConnections {
         List<Permission> all =
                 new ArrayList<>(List.of(onSubjects(user, Action.PUBLISH), onSubjects(user, Action.CONSUME)));
         for (Action action : List.of(Action.CREATE, Action.PUBLISH, Action.CONSUME, Action.DELETE)) {
-            Stream.of("amq.gen-*", "stomp-subscription*", user + "-*")
+            Stream.of("amq.gen-*", "stomp-subscription*", "jms-*", "common-*", user + "-*")
                     .forEach(name -> all.add(new Permission(user, action, ResourceType.TOPIC, name)));
             Stream.of("/amq.*", "/" + user + "-*")
                     .forEach(name -> all.add(new Permission(user, action, ResourceType.EXCHANGE, name)));
@@ -160,6 +168,117 @@ class SharedNamespaceIT extends TenantConnections {
             }
         }
         stomp(ann, "/").confirmed("SUBSCRIBE", "", "id:1", "destination:/amq/queue/" + queue);
+    }
+
+    /** The management API, HTTP and the command line make the same calls. */
+    private void assertHiddenFromBob(String queue) {
+        assertThat(queuesOf(bob)).doesNotContain(queue);
+        try (HoldfastClient other = connect(bob)) {
+            assertThat(other.exchanges().bindings("/"))
+                    .noneMatch(binding -> binding.destination().equals(queue));
+            assertThatThrownBy(() -> other.exchanges().purgeQueue("/", queue))
+                    .hasMessageContaining("belongs to another user");
+            assertThatThrownBy(() -> other.exchanges().deleteQueue("/", queue, false, false))
+                    .hasMessageContaining("belongs to another user");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void shouldKeepAnExclusiveQueueOfAnyNameForItsOwner(int escapedLetters) throws Exception {
+        String queue = "common-" + ann + "é".repeat(escapedLetters);
+        Channel own = amqp(ann, "/");
+        own.queueDeclare(queue, false, true, false, null);
+        own.queueBind(queue, "amq.direct", ann);
+
+        publish(amqp(bob, "/"), "", queue, Map.of(), "a reply");
+
+        assertHiddenFromBob(queue);
+        assertThat(AmqpClients.errorOf(() -> amqp(bob, "/").queueDeclare(queue, false, true, false, null)))
+                .startsWith("405");
+        assertThat(AmqpClients.errorOf(() -> amqp(bob, "/").basicGet(queue, true)))
+                .startsWith("405");
+        assertThat(own.basicGet(queue, true).getBody()).asString(UTF_8).isEqualTo("a reply");
+    }
+
+    @Test
+    void shouldGiveTheOwnerOfAQueueNeitherTheTopicNorTheKeyWithItsName() throws Exception {
+        String name = "common-" + ann;
+        client.topics().create(name, 1, 1);
+        amqp(bob, "/").queueDeclare(name, false, true, false, Map.of("holdfast-purpose", "TEMPORARY_TOPIC"));
+        Channel own = amqp(ann, "/");
+        String queue = own.queueDeclare().getQueue();
+
+        own.queueBind(queue, "amq.direct", name);
+        publish(own, "amq.direct", name, Map.of(), "x");
+
+        assertThat(own.basicGet(queue, true)).isNotNull();
+        try (HoldfastClient user = connect(ann)) {
+            user.topics().delete(name);
+        }
+    }
+
+    private Session jms(JmsLibrary library, String user) throws JMSException {
+        var connection = keep(new SecuredClients(cluster, tls()).jms(library, "", user, PASSWORD));
+        connection.setClientID(user);
+        connection.start();
+        return connection.createSession();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepAllThatAJmsConnectionCreatesForItsUser(JmsLibrary library) throws Exception {
+        List<String> ofNobody = queuesOf(ann);
+        Session own = jms(library, ann);
+        own.createDurableSubscriber(own.createTopic(ann + ".a"), "s");
+        for (Destination replies : List.of(own.createTemporaryQueue(), own.createTemporaryTopic())) {
+            MessageConsumer consumer = own.createConsumer(replies);
+            try (var service = new SecuredClients(cluster, tls()).jms(library, "", bob, PASSWORD)) {
+                Session session = service.createSession();
+                RunningCluster.await(
+                        "the service to know the address",
+                        RunningCluster.PATIENCE,
+                        () -> catchThrowable(() -> JmsServers.send(session, replies, "a reply")) == null);
+            }
+            assertThat(JmsServers.texts(consumer, 1)).containsExactly("a reply");
+        }
+
+        assertThat(queuesOf(ann))
+                .filteredOn(queue -> !ofNobody.contains(queue))
+                .as("client id, subscription, temporary queue, temporary topic and its subscriber")
+                .hasSize(5)
+                .allSatisfy(this::assertHiddenFromBob);
+    }
+
+    @Test
+    void shouldRouteATemporaryTopicOnlyToItsOwner() throws Exception {
+        Session own = jms(JmsLibrary.OPENWIRE, ann);
+        String first = "jms-temp-topic:" + own.createTemporaryTopic().getTopicName();
+        String next = first.replaceFirst("1$", "2");
+        Channel other = amqp(bob, "/");
+        String queue = other.queueDeclare().getQueue();
+        other.exchangeDeclare(bob + "-x", "fanout");
+        other.queueBind(queue, bob + "-x", "");
+        other.queueBind(queue, "amq.direct", next);
+        other.exchangeBind(bob + "-x", "amq.direct", next);
+
+        TemporaryTopic topic = own.createTemporaryTopic();
+        JmsServers.send(own, topic, "private");
+
+        assertThat(next).endsWith(topic.getTopicName());
+        assertThat(other.basicGet(queue, true)).isNull();
+        assertDenied(
+                other,
+                List.of(
+                        on -> on.queueBind(queue, "amq.direct", first),
+                        on -> on.exchangeBind(bob + "-x", "amq.direct", first)));
+    }
+
+    @Test
+    void shouldLetNoOtherUserSubscribeToDirectReplies() throws Exception {
+        nats(bob).subscribe("_INBOX.amq-0123");
+
+        assertThat(nats.nextError()).contains("Permissions Violation");
     }
 
     @Test

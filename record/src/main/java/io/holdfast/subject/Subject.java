@@ -18,6 +18,9 @@ public final class Subject implements Comparable<Subject> {
     /** The first token of the subjects on which clients get replies. No topic can list them. */
     public static final String INBOX = "_INBOX";
 
+    /** Begins the second token of each inbox that a node makes and reads for one connection. */
+    public static final String NODE_INBOX = "amq-";
+
     /** What a decoder makes of invalid bytes. */
     private static final char REPLACEMENT = 0xFFFD;
 

@@ -1,6 +1,6 @@
 package io.holdfast.node.message;
 
-import io.holdfast.node.request.QueueOwners;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.Exchange;
 import io.holdfast.v1.QueueCounts;
@@ -13,11 +13,6 @@ import java.util.concurrent.CompletableFuture;
  * not exist, is no error.
  */
 public interface BrokerDeclarations {
-    /** A queue whose name has this prefix, and then a hyphen or a colon, belongs to the user who declares it. */
-    String SUBSCRIPTION_PREFIX = QueueOwners.SUBSCRIPTION_PREFIX;
-
-    /** The same for JMS. */
-    String JMS_SUBSCRIPTION_PREFIX = QueueOwners.JMS_SUBSCRIPTION_PREFIX;
 
     CompletableFuture<Void> declareExchange(Exchange exchange);
 
@@ -26,7 +21,11 @@ public interface BrokerDeclarations {
 
     CompletableFuture<Void> deleteExchange(String name, boolean ifUnused);
 
-    CompletableFuture<Declared> declareQueue(QueueDeclaration declaration);
+    default CompletableFuture<Declared> declareQueue(QueueDeclaration declaration) {
+        return declareQueue(declaration, QueuePurpose.QUEUE);
+    }
+
+    CompletableFuture<Declared> declareQueue(QueueDeclaration declaration, QueuePurpose purpose);
 
     /** Fails with QUEUE_NOT_FOUND unless it exists. */
     CompletableFuture<Declared> checkQueue(String name);

@@ -258,7 +258,7 @@ public final class AccessControl {
 
     /** Null unless the topic is that of a private queue, and the rules of {@link QueueOwners} refuse the user. */
     private @Nullable Decision refusalOfQueue(MetadataImage image, UserRow user, Need need) {
-        QueueDeclaration queue = QueueOwners.privateQueue(image.namespaces(), need.name());
+        QueueDeclaration queue = QueueOwners.privateQueue(image.namespaces(), need);
         if (queue == null) {
             return null;
         }
@@ -267,7 +267,7 @@ public final class AccessControl {
             Need all = ExchangeAccess.allQueues(need.action(), queue.getNamespace());
             Predicate<Permission> overrides = permission ->
                     allows(permission, name, permission.getResource().endsWith("*") ? all : need);
-            if (!QueueOwners.isGenerated(queue) || find(image.users(), user, overrides) != null) {
+            if (find(image.users(), user, overrides) != null) {
                 return null;
             }
             if (QueueOwners.isReserved(queue, need.action())) {

@@ -3,6 +3,7 @@ package io.holdfast.node.request;
 import static io.holdfast.v1.Action.ACTION_CONSUME;
 import static io.holdfast.v1.Action.ACTION_PUBLISH;
 
+import io.holdfast.consensus.metadata.Namespaces;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.subject.InvalidSubjectException;
@@ -13,6 +14,7 @@ import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.QueueOverflow;
 import io.holdfast.v1.ResourceType;
 import java.util.ArrayList;
@@ -41,12 +43,21 @@ public final class ExchangeAccess {
 
     /** Also right for {@code topic::group}. */
     public static Need queue(Action action, DeclaredQueue queue) {
+        QueueDeclaration declaration = queue.getDeclaration();
         return queue.hasLogged()
                 ? Need.topic(action, queue.getLogged().getTopic())
-                : queue(
+                : new Need(
                         action,
-                        queue.getDeclaration().getNamespace(),
-                        queue.getDeclaration().getName());
+                        ResourceType.RESOURCE_TYPE_TOPIC,
+                        DeclaredNames.topic(declaration.getNamespace(), declaration.getName()),
+                        declaration);
+    }
+
+    /** To see a queue in a list that has only its name. */
+    public static Need toSeeQueue(Namespaces all, String namespace, String name) {
+        Namespace known = all.get(namespace);
+        DeclaredQueue queue = known == null ? null : known.queue(name);
+        return queue == null ? queue(Action.ACTION_DESCRIBE, namespace, name) : queue(Action.ACTION_DESCRIBE, queue);
     }
 
     public static Need allQueues(Action action, String namespace) {

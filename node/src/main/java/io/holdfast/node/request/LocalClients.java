@@ -7,7 +7,6 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.node.connection.ClientConsumer;
 import io.holdfast.node.connection.HeldRecords;
-import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.ClientIdentity;
 import io.holdfast.v1.ConnectionStatus;
@@ -155,9 +154,13 @@ final class LocalClients {
             return switch (one.getKind()) {
                 case CONSUMER_KIND_QUEUE ->
                     one.getTopic().isEmpty()
-                            ? maySeeTopic(
-                                    caller,
-                                    DeclaredNames.topic(connection.identity().getNamespace(), one.getQueue()))
+                            ? node.access()
+                                    .may(
+                                            caller,
+                                            ExchangeAccess.toSeeQueue(
+                                                    node.state().image().namespaces(),
+                                                    connection.identity().getNamespace(),
+                                                    one.getQueue()))
                             : node.access().maySeeGroup(caller, one.getTopic(), one.getGroup());
                 case CONSUMER_KIND_MEMBER ->
                     node.access().maySee(caller, ResourceType.RESOURCE_TYPE_GROUP, one.getGroup());

@@ -1,16 +1,27 @@
 package io.holdfast.node.request;
 
 import io.holdfast.v1.Action;
+import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.ResourceType;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something that a principal must be permitted to do.
  *
  * @param name of the resource; empty for the cluster. A name that ends with {@code *} stands for all names with this prefix. For subjects, a filter
+ * @param temporaryQueue null unless the name stands for such a queue, which has no topic
  */
-public record Need(Action action, ResourceType type, String name) {
+public record Need(
+        Action action,
+        ResourceType type,
+        String name,
+        @Nullable QueueDeclaration temporaryQueue) {
+    public Need(Action action, ResourceType type, String name) {
+        this(action, type, name, null);
+    }
+
     public static Need topic(Action action, String name) {
         return new Need(action, ResourceType.RESOURCE_TYPE_TOPIC, name);
     }

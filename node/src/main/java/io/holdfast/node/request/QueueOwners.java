@@ -2,81 +2,128 @@ package io.holdfast.node.request;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.metadata.Namespaces;
+import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.DeclaredNames;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.TypedValue;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@link AccessControl} for queues that belong to one user. Permissions cannot tell the generated names of different users apart.
- * The owner is an argument of the declaration, so backups and exports have it.
+ * The rules of {@link AccessControl} for queues that belong to one user: those that are exclusive, or that the node names or makes for a
+ * {@link QueuePurpose}. Owner and purpose are arguments of the declaration, so backups and exports have them.
  */
 public final class QueueOwners {
-    /** Begins the random names that a node chooses. */
+    /** Begins the random names that a node chooses. No client can choose such a name. */
     public static final String RANDOM_PREFIX = "amq.gen-";
 
-    /** Begins the names of STOMP's durable subscriptions, with a hyphen or a colon after it. Other users can compute them. */
-    public static final String SUBSCRIPTION_PREFIX = "stomp-subscription";
+    /** See {@link QueuePurpose#TEMPORARY_TOPIC}. */
+    private static final String TEMPORARY_TOPICS = "amq.direct";
 
-    /** The same for the named subscriptions of JMS. */
-    public static final String JMS_SUBSCRIPTION_PREFIX = "jms-subscription:";
+    /** Only for the subscriptions that version 0.2 or RabbitMQ has stored, without a purpose. New kinds need no entry. */
+    private static final Pattern UNMARKED_SUBSCRIPTION = Pattern.compile("jms-subscription:|stomp-subscription[-:]");
 
-    private static final String ARGUMENT = "holdfast-owner";
+    private static final String OWNER = "holdfast-owner";
+    private static final String PURPOSE = "holdfast-purpose";
     private static final String DEAD_LETTERS = DeadLetterTopics.name("", DeclaredNames.GROUP);
 
     private QueueOwners() {}
 
     /** Empty if the queue has no owner. */
     public static String of(QueueDeclaration queue) {
-        return queue.getArgumentsOrDefault(ARGUMENT, TypedValue.getDefaultInstance())
+        return argument(queue, OWNER);
+    }
+
+    private static boolean isFor(QueueDeclaration queue, QueuePurpose purpose) {
+        return argument(queue, PURPOSE).equals(purpose.name());
+    }
+
+    private static String argument(QueueDeclaration queue, String name) {
+        return queue.getArgumentsOrDefault(name, TypedValue.getDefaultInstance())
                 .getText()
                 .toStringUtf8();
     }
 
     public static QueueDeclaration withOwner(QueueDeclaration queue, String user) {
+        return with(queue, OWNER, user);
+    }
+
+    /** Replaces what the client may have put into the arguments. */
+    public static QueueDeclaration withPurpose(QueueDeclaration queue, QueuePurpose purpose) {
+        return purpose == QueuePurpose.QUEUE
+                ? queue.toBuilder().removeArguments(PURPOSE).build()
+                : with(queue, PURPOSE, purpose.name());
+    }
+
+    private static QueueDeclaration with(QueueDeclaration queue, String name, String text) {
         return queue.toBuilder()
                 .putArguments(
-                        ARGUMENT,
+                        name,
                         TypedValue.newBuilder()
-                                .setText(ByteString.copyFromUtf8(user))
+                                .setText(ByteString.copyFromUtf8(text))
                                 .build())
                 .build();
     }
 
+    /** Whether no client has chosen its name. Permissions cannot tell such names of different users apart. */
     public static boolean isGenerated(QueueDeclaration queue) {
-        String name = queue.getName();
-        return name.startsWith(RANDOM_PREFIX)
-                || name.startsWith(JMS_SUBSCRIPTION_PREFIX)
-                || name.startsWith(SUBSCRIPTION_PREFIX + "-")
-                || name.startsWith(SUBSCRIPTION_PREFIX + ":");
+        return queue.getName().startsWith(RANDOM_PREFIX) || isSubscription(queue);
     }
 
-    /** Whether the queue stands for the subscriptions of one client. */
+    private static boolean isSubscription(QueueDeclaration queue) {
+        return isFor(queue, QueuePurpose.SUBSCRIPTION)
+                || UNMARKED_SUBSCRIPTION.matcher(queue.getName()).lookingAt();
+    }
+
+    /** Whether the user who declares the queue becomes its owner. */
     public static boolean isPrivate(QueueDeclaration queue) {
         return queue.getExclusive() || isGenerated(queue);
     }
 
-    /** The private queue whose messages or dead letters a topic stands for; null if there is none. */
-    static @Nullable QueueDeclaration privateQueue(Namespaces all, String topic) {
-        DeclaredQueue queue = topic.endsWith(DEAD_LETTERS)
-                ? all.queueOf(topic.substring(0, topic.length() - DEAD_LETTERS.length()))
-                : null;
-        if (queue == null) {
-            queue = all.queueOf(topic);
+    /** The private queue whose messages or dead letters a need is about; null if there is none. */
+    static @Nullable QueueDeclaration privateQueue(Namespaces all, Need need) {
+        QueueDeclaration temporary = need.temporaryQueue();
+        if (temporary != null) {
+            return isPrivate(temporary) ? temporary : null;
         }
-        return queue != null && isPrivate(queue.getDeclaration()) ? queue.getDeclaration() : null;
+        String topic = need.name();
+        QueueDeclaration ofLetters = topic.endsWith(DEAD_LETTERS)
+                ? generatedQueue(all, topic.substring(0, topic.length() - DEAD_LETTERS.length()))
+                : null;
+        return ofLetters != null ? ofLetters : generatedQueue(all, topic);
     }
 
-    /** Whether the action is for the owner alone. A random name is an address for replies, so whoever learns it may publish. */
+    /** A client can give an exclusive queue the name of any topic, and must not own that topic then. */
+    private static @Nullable QueueDeclaration generatedQueue(Namespaces all, String topic) {
+        DeclaredQueue queue = all.queueOf(topic);
+        return queue != null && isGenerated(queue.getDeclaration()) ? queue.getDeclaration() : null;
+    }
+
+    /** Whether the action on a private queue is for the owner alone. */
     static boolean isReserved(QueueDeclaration queue, Action action) {
-        return isGenerated(queue)
-                && !of(queue).isEmpty()
-                && !(action == Action.ACTION_PUBLISH && queue.getName().startsWith(RANDOM_PREFIX));
+        return !of(queue).isEmpty()
+                && switch (action) {
+                    case ACTION_PUBLISH -> isSubscription(queue); // any other is an address for replies
+                    case ACTION_CREATE -> !queue.getExclusive(); // its lock refuses, as clients expect
+                    default -> true;
+                };
+    }
+
+    /** Whether a binding would lead the messages of a temporary topic to anything but a queue of the topic's owner. */
+    public static boolean leavesOwner(Namespace namespace, Binding binding) {
+        DeclaredQueue topic = binding.getSource().equals(TEMPORARY_TOPICS) ? namespace.queue(binding.getKey()) : null;
+        if (topic == null || !isFor(topic.getDeclaration(), QueuePurpose.TEMPORARY_TOPIC)) {
+            return false;
+        }
+        DeclaredQueue reader = namespace.queue(binding.getQueue());
+        return reader == null || !of(reader.getDeclaration()).equals(of(topic.getDeclaration()));
     }
 
     /** To read all that the queue is bound to. */

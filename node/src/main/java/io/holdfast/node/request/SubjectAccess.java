@@ -47,7 +47,7 @@ public final class SubjectAccess {
         }
     }
 
-    /** Whether every user has it: to send a reply, and to subscribe to an inbox whose name the user knows. */
+    /** Whether every user has it: to send a reply, and to subscribe to a client's inbox whose name the user knows. */
     static boolean isForReplies(Need need) {
         if (need.type() != ResourceType.RESOURCE_TYPE_SUBJECT || !covers(Subject.INBOX + ".>", need.name())) {
             return false;
@@ -55,7 +55,7 @@ public final class SubjectAccess {
         List<String> head = SubjectFilter.parse(need.name()).head();
         return switch (need.action()) {
             case ACTION_PUBLISH -> true;
-            case ACTION_CONSUME -> head.size() > 1;
+            case ACTION_CONSUME -> head.size() > 1 && !head.get(1).startsWith(Subject.NODE_INBOX);
             default -> false;
         };
     }

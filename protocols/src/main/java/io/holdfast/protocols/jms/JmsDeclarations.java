@@ -10,6 +10,7 @@ import io.holdfast.node.message.MessageSelector;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.jms.JmsDestination.Kind;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.ErrorReason;
@@ -53,11 +54,19 @@ public final class JmsDeclarations {
     }
 
     private CompletableFuture<Void> declare(QueueDeclaration.Builder queue) {
-        return CompletableFuture.allOf(broker.declareQueue(queue.build()));
+        return declare(queue, QueuePurpose.QUEUE);
+    }
+
+    private CompletableFuture<Void> declare(QueueDeclaration.Builder queue, QueuePurpose purpose) {
+        return CompletableFuture.allOf(broker.declareQueue(queue.build(), purpose));
     }
 
     public CompletableFuture<Void> create(JmsDestination destination) {
-        return destination.isTemporary() ? declare(exclusive(destination.key())) : prepare(destination);
+        return destination.isTemporary()
+                ? declare(
+                        exclusive(destination.key()),
+                        destination.isTopic() ? QueuePurpose.TEMPORARY_TOPIC : QueuePurpose.QUEUE)
+                : prepare(destination);
     }
 
     public CompletableFuture<?> delete(JmsDestination destination) {
@@ -77,7 +86,7 @@ public final class JmsDeclarations {
             return DONE;
         }
         if (!destination.isTemporary()) {
-            return declareDurable(queue);
+            return declareDurable(queue, QueuePurpose.QUEUE);
         }
         return catalog.refreshed().thenRun(() -> {
             if (!view.hasQueue(queue)) {
@@ -107,18 +116,20 @@ public final class JmsDeclarations {
     }
 
     /** The queue of a user who may not use ActiveMQ.DLQ keeps its dead letters itself. A queue that exists keeps its settings. */
-    private CompletableFuture<Void> declareDurable(String name) {
+    private CompletableFuture<Void> declareDurable(String name, QueuePurpose purpose) {
         QueueDeclaration.Builder plain =
                 QueueDeclaration.newBuilder().setName(name).setDurable(true);
         CompletableFuture<Void> declared = name.equals(DEAD_LETTERS)
                 ? declare(plain)
                 : ifRefused(
                         prepare(Kind.QUEUE.named(DEAD_LETTERS))
-                                .thenCompose(ok -> declare(plain.clone()
-                                        .putAllArguments(TO_DEAD_LETTERS)
-                                        .addAllPresetArguments(new TreeSet<>(TO_DEAD_LETTERS.keySet())))),
+                                .thenCompose(ok -> declare(
+                                        plain.clone()
+                                                .putAllArguments(TO_DEAD_LETTERS)
+                                                .addAllPresetArguments(new TreeSet<>(TO_DEAD_LETTERS.keySet())),
+                                        purpose)),
                         ErrorReason.ERROR_REASON_PERMISSION_DENIED,
-                        () -> declare(plain));
+                        () -> declare(plain, purpose));
         return ifRefused(declared, ErrorReason.ERROR_REASON_DECLARATION_MISMATCH, () -> DONE);
     }
 
@@ -194,10 +205,12 @@ public final class JmsDeclarations {
 
     private CompletableFuture<Void> declareQueueOf(JmsSubscription subscription) {
         return subscription.isDurable()
-                ? declareDurable(subscription.queue())
-                : declare(QueueDeclaration.newBuilder()
-                        .setName(subscription.queue())
-                        .setAutoDelete(true));
+                ? declareDurable(subscription.queue(), QueuePurpose.SUBSCRIPTION)
+                : declare(
+                        QueueDeclaration.newBuilder()
+                                .setName(subscription.queue())
+                                .setAutoDelete(true),
+                        QueuePurpose.SUBSCRIPTION);
     }
 
     /** The topic of a durable subscription. Fails with QUEUE_NOT_FOUND. */

@@ -1,7 +1,5 @@
 package io.holdfast.protocols.jms;
 
-import io.holdfast.node.message.BrokerDeclarations;
-
 /**
  * A named subscription to a topic.
  *
@@ -10,6 +8,6 @@ import io.holdfast.node.message.BrokerDeclarations;
 public record JmsSubscription(String clientId, String name, boolean isDurable, boolean isShared) {
     String queue() {
         String owner = clientId.isEmpty() ? "%" : clientId.replace("%", "%25").replace(":", "%3A");
-        return BrokerDeclarations.JMS_SUBSCRIPTION_PREFIX + owner + (isDurable ? ":" : "%volatile:") + name;
+        return "jms-subscription:" + owner + (isDurable ? ":" : "%volatile:") + name;
     }
 }

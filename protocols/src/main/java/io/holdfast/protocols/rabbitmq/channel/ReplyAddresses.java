@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplyAddresses {
     private static final String PREFIX = BrokerChannel.DIRECT_REPLY + ".";
     private static final String INBOXES = Subject.INBOX + ".";
-    private static final String OWN_INBOXES = INBOXES + "amq-";
+    private static final String OWN_INBOXES = INBOXES + Subject.NODE_INBOX;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private ReplyAddresses() {}

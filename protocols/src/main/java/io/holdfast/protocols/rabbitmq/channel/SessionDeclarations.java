@@ -5,6 +5,7 @@ import io.holdfast.node.message.BrokerChannel;
 import io.holdfast.node.message.BrokerDeclarations;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.protocols.rabbitmq.exchange.TopologySession;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.ErrorReason;
@@ -41,10 +42,10 @@ final class SessionDeclarations implements BrokerDeclarations {
     }
 
     @Override
-    public CompletableFuture<Declared> declareQueue(QueueDeclaration declaration) {
+    public CompletableFuture<Declared> declareQueue(QueueDeclaration declaration, QueuePurpose purpose) {
         return ReplyAddresses.isDirect(declaration.getName())
                 ? checkReplies(declaration.getName())
-                : session.declareQueue(declaration).thenApply(SessionDeclarations::declared);
+                : session.declareQueue(declaration, purpose).thenApply(SessionDeclarations::declared);
     }
 
     @Override

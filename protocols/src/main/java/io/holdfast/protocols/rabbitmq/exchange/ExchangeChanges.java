@@ -16,6 +16,7 @@ import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.QueueOwners;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
@@ -118,6 +119,13 @@ final class ExchangeChanges {
                 checkUsable(context, "Bind", queueOf(image, namespace, binding), connection);
             } else {
                 TopologyLookups.exchange(namespace, binding.getExchange());
+            }
+            if (QueueOwners.leavesOwner(namespace, binding)) {
+                String reason =
+                        "choose another key: only the private queues of its owner can read the temporary topic '"
+                                + binding.getKey() + "'";
+                access.auditRefusal(context, "Bind", reason);
+                throw Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, reason);
             }
             if (namespace.bindings().get(BindingKey.of(binding)) != null) {
                 return TopologyStep.unchanged();

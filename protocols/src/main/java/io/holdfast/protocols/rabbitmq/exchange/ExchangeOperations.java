@@ -8,6 +8,7 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.BindRequest;
 import io.holdfast.v1.BindResponse;
@@ -138,7 +139,7 @@ final class ExchangeOperations {
         DeclareQueueRequest.Builder asked = request.toBuilder();
         asked.getDeclarationBuilder()
                 .setNamespace(namespace(request.getDeclaration().getNamespace()));
-        return queues.declare(context, asked.build(), OPERATOR)
+        return queues.declare(context, asked.build(), QueuePurpose.QUEUE, OPERATOR)
                 .thenApply(status -> DeclareQueueResponse.newBuilder()
                         .setHeader(headers.header())
                         .setQueue(status.getQueue())

@@ -17,6 +17,7 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.QueueOwners;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.DeclareQueueRequest;
 import io.holdfast.v1.DeclaredQueue;
@@ -65,15 +66,16 @@ final class QueueChanges {
     }
 
     /** The counts come from the place of the queue, so it can take messages when the future completes. */
-    CompletableFuture<QueueStatus> declare(RequestContext context, DeclareQueueRequest request, long connection) {
+    CompletableFuture<QueueStatus> declare(
+            RequestContext context, DeclareQueueRequest request, QueuePurpose purpose, long connection) {
         // A node that has not heard of a group yet would declare a queue that hides it.
         return TopologyLookups.mayBeGroup(request.getDeclaration().getName())
-                ? topology.refreshed().thenCompose(ok -> checkAndDeclare(context, request, connection))
-                : checkAndDeclare(context, request, connection);
+                ? topology.refreshed().thenCompose(ok -> checkAndDeclare(context, request, purpose, connection))
+                : checkAndDeclare(context, request, purpose, connection);
     }
 
     private CompletableFuture<QueueStatus> checkAndDeclare(
-            RequestContext context, DeclareQueueRequest request, long connection) {
+            RequestContext context, DeclareQueueRequest request, QueuePurpose purpose, long connection) {
         QueueDeclaration.Builder named = request.getDeclaration().toBuilder();
         DeclarationRules.checkNotReserved("queue", named.getName());
         if (named.getName().isEmpty()) {
@@ -81,7 +83,7 @@ final class QueueChanges {
             random.nextBytes(bytes);
             named.setName(QueueOwners.RANDOM_PREFIX + HexFormat.of().formatHex(bytes));
         }
-        QueueDeclaration declaration = DeclarationRules.checked(owned(context, named.build(), connection));
+        QueueDeclaration declaration = DeclarationRules.checked(owned(context, named.build(), purpose, connection));
         if (declaration.getExclusive() && connection == QueueHosts.OPERATOR) {
             throw Refusal.invalid("declare an exclusive queue over AMQP or STOMP: it needs a connection that owns it");
         }
@@ -106,16 +108,18 @@ final class QueueChanges {
      * Makes the caller the owner of a private queue, and of one whose dead letters go to subjects. A caller who may create all queues can
      * name another owner. Over the API, that caller can also name none, so that a restore or an import keeps each queue as it is.
      */
-    private QueueDeclaration owned(RequestContext context, QueueDeclaration queue, long connection) {
+    private QueueDeclaration owned(
+            RequestContext context, QueueDeclaration asked, QueuePurpose purpose, long connection) {
         if (!access.isEnforced()) {
-            return queue;
+            return asked;
         }
-        boolean namesOwner = !QueueOwners.of(queue).isEmpty();
+        boolean namesOwner = !QueueOwners.of(asked).isEmpty();
         boolean mayChoose =
-                access.may(context.principal(), ExchangeAccess.allQueues(ACTION_CREATE, queue.getNamespace()));
+                access.may(context.principal(), ExchangeAccess.allQueues(ACTION_CREATE, asked.getNamespace()));
         if (mayChoose && (namesOwner || connection == QueueHosts.OPERATOR)) {
-            return queue;
+            return asked;
         }
+        QueueDeclaration queue = QueueOwners.withPurpose(asked, purpose);
         String deadLetters = QueueSettings.of(queue).deadLetterExchange();
         boolean needsOwner = QueueOwners.isPrivate(queue)
                 || (deadLetters != null && ExchangeAccess.isOfSubjects(queue.getNamespace(), deadLetters));

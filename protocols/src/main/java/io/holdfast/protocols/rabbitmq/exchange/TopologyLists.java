@@ -258,7 +258,8 @@ final class TopologyLists {
                 && may(
                         context,
                         binding.hasQueue()
-                                ? ExchangeAccess.queue(ACTION_DESCRIBE, namespace, binding.getQueue())
+                                ? ExchangeAccess.toSeeQueue(
+                                        node.state().image().namespaces(), namespace, binding.getQueue())
                                 : ExchangeAccess.exchange(ACTION_DESCRIBE, namespace, binding.getExchange()));
     }
 

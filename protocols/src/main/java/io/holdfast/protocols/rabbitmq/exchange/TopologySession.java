@@ -1,6 +1,7 @@
 package io.holdfast.protocols.rabbitmq.exchange;
 
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclareQueueRequest;
@@ -56,11 +57,11 @@ public final class TopologySession {
         return call(context -> exchanges.delete(context, namespace, name, ifUnused, false));
     }
 
-    public CompletableFuture<QueueStatus> declareQueue(QueueDeclaration declaration) {
+    public CompletableFuture<QueueStatus> declareQueue(QueueDeclaration declaration, QueuePurpose purpose) {
         DeclareQueueRequest request = DeclareQueueRequest.newBuilder()
                 .setDeclaration(declaration.toBuilder().setNamespace(namespace))
                 .build();
-        return call(context -> queues.declare(context, request, connection));
+        return call(context -> queues.declare(context, request, purpose, connection));
     }
 
     /** Counts as a use of the queue. */

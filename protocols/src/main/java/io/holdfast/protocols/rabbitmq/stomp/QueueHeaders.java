@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
-import io.holdfast.node.message.BrokerDeclarations;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.protocols.rabbitmq.stomp.StompDestination.Kind;
 import io.holdfast.v1.QueueDeclaration;
@@ -100,7 +99,7 @@ final class QueueHeaders {
         if (clientId == null) {
             throw StompError.of("Missing Header", "A durable subscription needs the header 'client-id' in CONNECT");
         }
-        return BrokerDeclarations.SUBSCRIPTION_PREFIX + ":" + clientId + ":" + name;
+        return "stomp-subscription:" + clientId + ":" + name;
     }
 
     /** The name that RabbitMQ gives, so that a subscriber finds the queue that was taken over from its definitions. */
@@ -117,8 +116,7 @@ final class QueueHeaders {
             }
         }
         byte[] digest = Hashing.md5().hashBytes(term.toByteArray()).asBytes();
-        return BrokerDeclarations.SUBSCRIPTION_PREFIX + "-"
-                + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+        return "stomp-subscription-" + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
     }
 
     private static QueueDeclaration.Builder withArguments(StompFrame frame) {

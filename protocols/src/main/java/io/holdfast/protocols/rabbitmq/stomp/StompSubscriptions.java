@@ -4,6 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.BrokerDeclarations.Declared;
 import io.holdfast.node.message.MessageSelector;
 import io.holdfast.protocols.rabbitmq.stomp.StompDestination.Kind;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueDeclaration;
@@ -80,8 +81,10 @@ final class StompSubscriptions {
     private CompletableFuture<String> boundQueue(
             StompFrame frame, StompDestination destination, MessageSelector selector) {
         QueueDeclaration declaration = QueueHeaders.ofSubscription(frame, destination, clientId);
+        boolean isNamedHere =
+                !declaration.getName().isEmpty() && !declaration.getName().equals(frame.text("x-queue-name"));
         return context.declarations()
-                .declareQueue(declaration)
+                .declareQueue(declaration, isNamedHere ? QueuePurpose.SUBSCRIPTION : QueuePurpose.QUEUE)
                 .thenApply(Declared::name)
                 .thenCompose(queue -> declaration.getExclusive()
                         ? CompletableFuture.completedFuture(queue)

@@ -215,7 +215,8 @@ public final class RoutingTable {
 
         @Override
         public void accept(Binding binding) {
-            if (!MessageSelector.ofBinding(binding).matches(message)) {
+            // A binding can be older than the temporary topic that has its key.
+            if (!MessageSelector.ofBinding(binding).matches(message) || QueueOwners.leavesOwner(namespace, binding)) {
                 return;
             }
             hasMatched = true;
