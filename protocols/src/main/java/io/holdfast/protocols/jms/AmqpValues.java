@@ -7,6 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.TypedValues;
 import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,9 @@ public final class AmqpValues {
         }
 
         public Object decode() {
-            return guarded(() -> DECODER.readObject(buffer(whole.toByteArray()), newState()));
+            byte[] bytes = whole.toByteArray();
+            AmqpNesting.checkFirst(ByteBuffer.wrap(bytes));
+            return guarded(() -> DECODER.readObject(buffer(bytes), newState()));
         }
     }
 
@@ -72,6 +75,7 @@ public final class AmqpValues {
 
     /** The results refer to the array. */
     public static List<Encoded> sections(byte[] message) {
+        AmqpNesting.checkSkipped(ByteBuffer.wrap(message));
         return guarded(() -> {
             ProtonBuffer in = buffer(message);
             ByteString all = UnsafeByteOperations.unsafeWrap(message);
@@ -96,7 +100,7 @@ public final class AmqpValues {
     private static <T> T guarded(Supplier<T> decoding) {
         try {
             return decoding.get();
-        } catch (RuntimeException | StackOverflowError e) { // the depth limit of protonj2 leaves out descriptors
+        } catch (RuntimeException e) {
 
             throw Refusal.invalid("send a valid message of AMQP 1.0, with at most " + SECTIONS_MAX + " sections and "
                     + TypedValues.DEPTH_MAX + " levels of nesting");

@@ -8,6 +8,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.protocols.jms.AmqpNesting;
 import io.holdfast.protocols.jms.AmqpValues;
 import io.holdfast.protocols.jms.JmsContext;
 import io.holdfast.protocols.jms.JmsSession;
@@ -45,6 +46,8 @@ final class Amqp10Connection implements CommandConnection.Protocol {
     private static final byte[] EMPTY_FRAME = {0, 0, 0, 8, 2, 0, 0, 0};
     private static final String VIRTUAL_HOST = "vhost:";
     private static final String SOLE_CONNECTION = "sole-connection-for-container";
+    /** The first one with the addresses that a node takes. RabbitMQ's clients refuse an older one, and expect more of a newer one. */
+    private static final String RABBITMQ_VERSION = "4.0.0";
 
     private final CommandConnection connection;
     private final JmsContext shared;
@@ -63,15 +66,22 @@ final class Amqp10Connection implements CommandConnection.Protocol {
             engine.saslDriver().setMaxFrameSize(LOGIN_BYTES_MAX);
             engine.saslDriver().server().setListener(new Amqp10Sasl(connection));
         }
+        String name = "holdfast-" + shared.gateway().catalog().nodeId();
         amqp = engine.outputConsumer(this::write)
                 .start()
-                .setContainerId("holdfast-" + shared.gateway().catalog().nodeId())
+                .setContainerId(name)
                 .setMaxFrameSize(FRAME_BYTES_MAX)
                 .setChannelMax(SESSIONS_MAX - 1)
                 .setIdleTimeout(SILENCE_MS / 2)
                 .setOfferedCapabilities(
                         Amqp10Addresses.symbols("ANONYMOUS-RELAY", "DELAYED_DELIVERY", "SHARED-SUBS", SOLE_CONNECTION))
-                .setProperties(Map.of(Symbol.valueOf("product"), "Holdfast"))
+                .setProperties(Map.of(
+                        Symbol.valueOf("product"),
+                        "Holdfast",
+                        Symbol.valueOf("version"),
+                        RABBITMQ_VERSION,
+                        Symbol.valueOf("node"),
+                        name))
                 .openHandler(opened -> open())
                 .closeHandler(closed -> closeAsAsked());
     }
@@ -126,11 +136,10 @@ final class Amqp10Connection implements CommandConnection.Protocol {
             if (links != null) {
                 links.frameBytes = frame.length;
             }
+            checkPerformative(ByteBuffer.wrap(frame));
             engine.ingest(AmqpValues.buffer(frame));
         } catch (RuntimeException e) {
             engine.engineFailed(e);
-        } catch (StackOverflowError e) { // the depth limit of protonj2 leaves out descriptors
-            engine.engineFailed(Refusal.invalid("send descriptors that are numbers or symbols"));
         }
         if (engine.isFailed()) {
             Throwable cause = Throwables.getRootCause(engine.failureCause());
@@ -141,6 +150,14 @@ final class Amqp10Connection implements CommandConnection.Protocol {
                                     AmqpError.DECODE_ERROR, "send valid frames of AMQP 1.0: " + cause.getMessage()));
         } else if (amqp.isLocallyClosed()) {
             connection.close();
+        }
+    }
+
+    /** The byte after the size of a frame tells where its body begins, in words. The engine refuses a wrong one. */
+    private static void checkPerformative(ByteBuffer frame) {
+        int body = Integer.BYTES * Byte.toUnsignedInt(frame.get(Integer.BYTES));
+        if (body >= EMPTY_FRAME.length && body < frame.limit()) {
+            AmqpNesting.checkFirst(frame.position(body));
         }
     }
 
