@@ -124,7 +124,7 @@ final class TransactionCoordinators {
     }
 
     void tick() {
-        local.tick(replica -> activeIn(replica) > 0, TransactionCoordinator::tick);
+        local.tick(replica -> activeIn(replica) > 0, coordinator -> coordinator.tick(state.processes()::hasOwnerEnded));
     }
 
     /** Number of active transactions that this node coordinates. */

@@ -225,8 +225,12 @@ public final class TransactionCoordinator {
                         : new DecisionSender(id.row().getActive()));
     }
 
-    /** Call regularly while this replica leads. Aborts overdue transactions, and continues those that are ending. */
-    public void tick() {
+    /**
+     * Call regularly while this replica leads. Aborts overdue transactions, and continues those that are ending.
+     *
+     * @param isAbandoned whether the producer of an id is known to have ended, so that its transaction need not wait for the timeout
+     */
+    public void tick(Predicate<String> isAbandoned) {
         long nowMs = shard.nowMs();
         List<DecisionSender> unfinished = new ArrayList<>();
         List<TransactionOperation> due = new ArrayList<>();
@@ -237,7 +241,7 @@ public final class TransactionCoordinator {
                 DecisionSender sender = sender(id);
                 if (sender == null) {
                     open.add(id.stamp().getNumber());
-                    if (id.stamp().getDeadlineMs() <= nowMs || hasLastedItsTimeout(id)) {
+                    if (id.stamp().getDeadlineMs() <= nowMs || hasLastedItsTimeout(id) || isAbandoned.test(id.id())) {
                         due.add(expiry(id.id(), id.stamp().getNumber()));
                     }
                 } else if (sender.done().isDone()) {

@@ -40,7 +40,7 @@ final class SimulatedShard {
     private void tick() {
         for (Member member : members) {
             if (member == leader || network.fault(0.2)) {
-                member.coordinator.tick();
+                member.coordinator.tick("abandoned"::equals);
             }
         }
         network.after(100, this::tick);

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionCoordinatorTest {
     private static final long TIMEOUT_MS = 10_000;
@@ -25,8 +24,8 @@ class TransactionCoordinatorTest {
     });
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 3_600_000})
-    void shouldAbortAtTheTimeoutAlsoAfterAClockWasAhead(long aheadMs) {
+    @CsvSource({"vanishes, 0, 10000", "vanishes, 3600000, 10000", "abandoned, 0, 0"})
+    void shouldAbortWhenAbandonedOrAtTheTimeoutAlsoAfterAClockWasAhead(String id, long aheadMs, long dueMs) {
         network.heal();
         shard.earliestMs = aheadMs;
         TransactionOpen terms = TransactionOpen.newBuilder()
@@ -37,7 +36,7 @@ class TransactionCoordinatorTest {
                 .addParticipants(Participant.getDefaultInstance())
                 .build();
         shard.coordinator()
-                .open(TransactionRef.newBuilder().setId("vanishes").build(), terms)
+                .open(TransactionRef.newBuilder().setId(id).build(), terms)
                 .thenCompose(opened -> shard.coordinator().enlist(opened.next(), enlist));
 
         while (network.nowMs() < 2 * TIMEOUT_MS) {
@@ -45,7 +44,7 @@ class TransactionCoordinatorTest {
         }
 
         assertThat(endedAtMs).hasSize(1);
-        assertThat(endedAtMs.get(0)).isBetween(TIMEOUT_MS, TIMEOUT_MS + 500);
+        assertThat(endedAtMs.get(0)).isBetween(dueMs, dueMs + 500);
     }
 
     @ParameterizedTest

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeTransactions {
     private static final int IDS_MAX = 256;
-    /** If this node dies, its open transactions hold their queues for so long. */
+    /** If this node is paused or cut off, its open transactions hold their queues for so long. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** A coordinator can remove an id that is not used. */
     private static final long REOPEN_AFTER_NANOS = Duration.ofMinutes(1).toNanos();
@@ -84,7 +84,7 @@ final class NodeTransactions {
         }
         if (ids < IDS_MAX) {
             return CompletableFuture.completedFuture(
-                    new Id("__holdfast-broker-" + node.state().nodeId() + "-" + ids++));
+                    new Id(node.state().processes().ownedName("broker-" + ids++)));
         }
         CompletableFuture<Id> turn = new CompletableFuture<>();
         borrowers.add(turn);

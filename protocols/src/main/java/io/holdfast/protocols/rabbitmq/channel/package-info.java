@@ -24,7 +24,7 @@
  * <p>Records that are written to a topic reach the queues through a relay ({@code LogRelay}). See
  * docs/design/subjects.md. Below feature level 3, {@code LiveRelay} takes them from the live feed instead.
  *
- * <p>A commit borrows a transactional id of its node, {@code __holdfast-broker-NODE-N}, because channels are too short-lived for ids of
+ * <p>A commit borrows a transactional id of its node, {@code __holdfast-broker-N@NODE-PROCESS}, because channels are too short-lived for ids of
  * their own. A commit with a single record needs none. Delayed copies are staged in the transaction. Below feature level 3, they are stored
  * just before the decision. Temporary queues and live subscribers follow the decision.
  */
