@@ -2,6 +2,7 @@ package io.holdfast.node.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.MessageLite;
 import com.google.rpc.ErrorInfo;
@@ -34,6 +35,7 @@ import io.holdfast.node.response.MemoryGrant;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -309,7 +311,18 @@ public final class Forwarder {
             }
             metrics.forwarded.inc();
             return remote.apply(address)
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withDetails(failure)));
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                            awaitsElection(failure)
+                                    ? Refusal.of(
+                                            ErrorReason.ERROR_REASON_UNAVAILABLE,
+                                            "try again: the partition's leader accepts no connection")
+                                    : withDetails(failure)));
+        }
+
+        /** Without a connection, the request has not left this node. So it can go to the next leader, if the group can elect one. */
+        private boolean awaitsElection(Throwable failure) {
+            return Throwables.getRootCause(failure) instanceof ConnectException
+                    && !MissingMajority.isMissing(state.health().of(group));
         }
 
         /** A replica that waits for its copy hears from no leader, and can wait for a long time. */

@@ -1,0 +1,79 @@
+package io.holdfast.node.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.codahale.metrics.MetricRegistry;
+import com.google.common.util.concurrent.Futures;
+import io.grpc.Status;
+import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionEngine;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.replica.MetadataLog;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Node 4 forwards a request for a partition of the nodes 1 to 3. Its first attempt fails. */
+class ForwarderTest {
+    private final ClusterState state = new ClusterState("cluster", 4);
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    @Test
+    void shouldRepeatARequestThatFoundNoConnection() throws IOException {
+        assertThat(forward(new ConnectException())).isEqualTo("answer");
+    }
+
+    @Test
+    void shouldNotRepeatARequestThatMayHaveArrived() {
+        assertThatThrownBy(() -> forward(new IOException("connection reset")))
+                .hasMessageContaining("check what is stored");
+    }
+
+    @Test
+    void shouldAwaitNoElectionWithoutAMajority() {
+        state.setDown(1, true);
+        state.setDown(2, true);
+
+        assertThatThrownBy(() -> forward(new ConnectException())).hasMessageContaining("has no majority");
+    }
+
+    private String forward(IOException firstFailure) throws IOException {
+        MetadataLog metadata = new MetadataLog(PartitionEngine.PARTITION_ENGINE_RATIS);
+        for (int node = 1; node <= 4; node++) {
+            metadata.register(NodeRow.newBuilder()
+                    .setNodeId(node)
+                    .setNodeAddress("127.0.0.1:" + node)
+                    .build());
+        }
+        GroupId group = metadata.create("orders", 1, 1, 2, 3).get(0);
+        state.publish(metadata.image());
+        AtomicInteger attempts = new AtomicInteger();
+        try (NodeChannels channels = new NodeChannels(null, state::clusterId)) {
+            return new Forwarder(state, channels, Timer.of(timer, timer), new NodeMetrics(new MetricRegistry()))
+                    .run(
+                            RequestContext.ofNode(4),
+                            group,
+                            () -> CompletableFuture.completedFuture("local"),
+                            leader -> attempts.getAndIncrement() == 0
+                                    ? Futures.immediateFailedFuture(Status.UNAVAILABLE
+                                            .withCause(firstFailure)
+                                            .asRuntimeException())
+                                    : Futures.immediateFuture("answer"))
+                    .join();
+        }
+    }
+}
