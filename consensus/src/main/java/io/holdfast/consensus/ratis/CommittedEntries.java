@@ -17,6 +17,8 @@ final class CommittedEntries implements InlineApplier.Portion {
     private final Object updater;
     private final ApplySignal signal;
     private final RaftLogIndex applied;
+    private final RaftLogIndex checkpointed;
+    private final long checkpointEntries;
 
     CommittedEntries(RaftServer.Division division, JournalLog log, Object updater, ApplySignal signal) {
         this.division = division;
@@ -25,6 +27,8 @@ final class CommittedEntries implements InlineApplier.Portion {
         this.updater = updater;
         this.signal = signal;
         this.applied = (RaftLogIndex) RatisMember.UPDATER_APPLIED.get(updater);
+        this.checkpointed = (RaftLogIndex) RatisMember.UPDATER_CHECKPOINTED.get(updater);
+        this.checkpointEntries = (Long) RatisMember.UPDATER_CHECKPOINT_ENTRIES.get(updater);
     }
 
     /** Called when the commit index has risen. */
@@ -54,7 +58,8 @@ final class CommittedEntries implements InlineApplier.Portion {
                 RatisMember.DIVISION_APPLY.call(division, entry);
                 RatisMember.UPDATER_NOTIFY_APPLIED.call(updater, applied.incrementAndGet(change -> {}));
             }
-            return !(Boolean) RatisMember.UPDATER_IS_CHECKPOINT_DUE.call(updater);
+            // Ratis' shouldTakeSnapshot would consume a request for a checkpoint, which then never ends.
+            return applied.get() - checkpointed.get() < checkpointEntries;
         } catch (RuntimeException | Error e) {
             machine.failNextApply(e);
             return false;

@@ -47,7 +47,8 @@ public enum RatisMember {
     UPDATER_SIGNAL("server.impl.StateMachineUpdater", field("awaitForSignal")),
     UPDATER_APPLIED("server.impl.StateMachineUpdater", field("appliedIndex")),
     UPDATER_NOTIFY_APPLIED("server.impl.StateMachineUpdater", method("notifyAppliedIndex", long.class)),
-    UPDATER_IS_CHECKPOINT_DUE("server.impl.StateMachineUpdater", method("shouldTakeSnapshot")),
+    UPDATER_CHECKPOINTED("server.impl.StateMachineUpdater", field("snapshotIndex")),
+    UPDATER_CHECKPOINT_ENTRIES("server.impl.StateMachineUpdater", field("autoSnapshotThreshold")),
     CONFIGURATIONS_BY_INDEX("server.impl.ConfigurationManager", field("configurations")),
     ENTRY_ID_CACHE("server.protocol.TermIndex$Impl", field("CACHE")),
     CACHE_CONTENT("util.BiWeakValueCache", field("map"));

@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,7 @@ class InlineApplyTest {
     private final Machine machine = new Machine();
     private RatisHost host;
     private ReplicatedGroup group;
+    private volatile CompletableFuture<?> checkpoint;
 
     @TempDir
     Path folder;
@@ -97,6 +99,18 @@ class InlineApplyTest {
         assertThat(applied).last().matches(last -> last.isOnLoop && last.index > group.appliedIndex());
     }
 
+    @Test
+    void shouldTakeACheckpointThatIsRequestedWhileALoopApplies() throws Exception {
+        RaftTrio.get(group.propose(Forgetful.entry("quick")));
+        RaftTrio.await(() -> {
+            group.propose(Forgetful.entry("checkpoint")).join();
+            return checkpoint != null;
+        });
+
+        RaftTrio.get(checkpoint);
+        assertThat(machine.checkpointed()).isNotNull();
+    }
+
     private final class Machine extends Forgetful {
         Machine() {
             super(null);
@@ -113,6 +127,10 @@ class InlineApplyTest {
             ByteBuffer result = text(command).equals("slow") ? null : execute(id, command);
             if (text(command).equals("failing")) {
                 throw new IllegalStateException("half done");
+            }
+            if (text(command).equals("checkpoint")) {
+                checkpoint = group.checkpoint();
+                LockSupport.parkNanos(200_000_000); // a thread of Ratis registers the request
             }
             return result;
         }
