@@ -20,6 +20,9 @@ import io.holdfast.client.QueueSettings;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.StreamConfig;
+import io.holdfast.client.Streams;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.client.TransactionStatus;
@@ -28,8 +31,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,6 +120,72 @@ class TransactionClientIT {
         try (Producer producer = client.newProducer()) {
             values.forEach(value -> producer.send(record(topic, value)));
         }
+    }
+
+    @Test
+    void shouldKnowAMessageIdOnlyIfItsTransactionCommits() {
+        client.topics()
+                .create(
+                        "ids",
+                        TopicConfig.builder().partitions(1).dedupWindow(LONG).build());
+        try (Producer producer = producer("ids", LONG);
+                Producer other = client.newProducer()) {
+            for (boolean commits : List.of(true, false)) {
+                Transaction transaction = producer.beginTransaction();
+                ProducerRecord inside = record("ids", "inside " + commits).withMessageId("id " + commits);
+                transaction.send(inside);
+                assertThat(transaction.send(inside).join().duplicate()).isTrue();
+                other.send(record("ids", "before " + commits));
+                var outside = other.send(record("ids", "outside " + commits).withMessageId("id " + commits));
+                other.send(record("ids", "after " + commits));
+                assertThatThrownBy(() -> outside.get(200, TimeUnit.MILLISECONDS))
+                        .isInstanceOf(TimeoutException.class);
+
+                if (commits) {
+                    transaction.commit();
+                } else {
+                    transaction.abort();
+                }
+                other.flush();
+            }
+        }
+        assertHasOnly(
+                "ids",
+                List.of("inside true", "before true", "after true", "before false", "outside false", "after false"));
+    }
+
+    @Test
+    void shouldReplaceARecordOfAStreamOnlyAtTheCommit() {
+        client.topics()
+                .create(
+                        "stock",
+                        TopicConfig.builder().partitions(1).subjects("stock.>").stream(StreamConfig.builder()
+                                        .subjectRecordsMax(1)
+                                        .build())
+                                .build());
+        Streams streams = client.streams();
+        Function<String, String> last =
+                subject -> value(streams.last("stock", subject).orElseThrow());
+        streams.appendIf(record("stock", "first").withSubject("stock.a"), Streams.NO_RECORD);
+        try (Producer producer = producer("stock", LONG)) {
+            try (Transaction aborted = producer.beginTransaction()) {
+                aborted.send(record("stock", "aborted").withSubject("stock.a")).join();
+                streams.appendIf(record("stock", "outside").withSubject("stock.b"), Streams.NO_RECORD);
+
+                assertThat(Stream.of("stock.a", "stock.b").map(last)).containsExactly("first", "outside");
+                assertThat(streams.describe("stock").records()).isEqualTo(2);
+                assertNotApplied(
+                        () -> streams.appendIf(record("stock", "late").withSubject("stock.a"), 0),
+                        ErrorReason.EXPECTED_OFFSET_MISMATCH);
+            }
+            assertHasOnly("stock", List.of("first", "outside"));
+
+            Transaction committed = producer.beginTransaction();
+            committed.send(record("stock", "second").withSubject("stock.a"));
+            committed.commit();
+        }
+        RunningCluster.await("the replacement", PATIENCE, () -> values("stock").equals(List.of("outside", "second")));
+        assertThat(last.apply("stock.a")).isEqualTo("second");
     }
 
     @Test

@@ -168,6 +168,11 @@ class FixtureWriterTest {
     }
 
     @Test
+    void writeUncommitted() throws Exception {
+        writeTopics("uncommitted", (client, topic) -> new StoredUncommitted(client).write(topic));
+    }
+
+    @Test
     void writeSelections() throws Exception {
         writeTopics("selections", (client, topic) -> new StoredSelections(client).write(topic));
     }

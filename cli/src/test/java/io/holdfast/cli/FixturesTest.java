@@ -189,12 +189,17 @@ class FixturesTest {
 
     @Test
     void shouldOpenStreamsAndRestoreTheirBackup() throws Exception {
-        openAndRestore("streams", (client, topic) -> new StoredStreams(client).assertKept(topic));
+        openAndRestore(3, "streams", (client, topic) -> new StoredStreams(client).assertKept(topic));
+    }
+
+    @Test
+    void shouldOpenStreamsWithOpenTransactionsAndRestoreTheirBackup() throws Exception {
+        openAndRestore(4, "uncommitted", (client, topic) -> new StoredUncommitted(client).assertKept(topic));
     }
 
     @Test
     void shouldOpenStickyGroupsWithSelectorsAndRestoreTheirBackup() throws Exception {
-        openAndRestore("selections", (client, topic) -> new StoredSelections(client).assertKept(topic));
+        openAndRestore(3, "selections", (client, topic) -> new StoredSelections(client).assertKept(topic));
     }
 
     @Test
@@ -219,15 +224,16 @@ class FixturesTest {
         }
     }
 
-    private void openAndRestore(String name, BiConsumer<HoldfastClient, String> check) throws Exception {
+    private void openAndRestore(int level, String name, BiConsumer<HoldfastClient, String> check) throws Exception {
         List<String> topics = List.of("checkpoint", "log");
-        try (Node node = OneNode.start(unzip(3, "ratis-" + name), host, "partitions.engine=ratis");
+        try (Node node = OneNode.start(unzip(level, "ratis-" + name), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             topics.forEach(topic -> check.accept(client, topic));
             topics.forEach(client.topics()::delete);
 
             CommandRun.output("cluster", "upgrade", "-a", node.address());
-            CommandRun.output("backup", "restore", unzip(3, name + "-backup").toString(), "-a", node.address());
+            CommandRun.output(
+                    "backup", "restore", unzip(level, name + "-backup").toString(), "-a", node.address());
 
             topics.forEach(topic -> check.accept(client, topic));
         }

@@ -48,7 +48,7 @@ public final class MatrixWorkload extends Workload {
     /** Without a home, a message of NATS is stored for queues, but is live for sessions. */
     private static final String LIVE = "live";
 
-    /** Only with the first topic's name. The home is a stream, which takes no transactions. */
+    /** Only with the first topic's name. The home is a stream. */
     private static final String STREAM = "stream";
 
     private static final String STREAM_PREFIX = TOPIC + "." + STREAM;
@@ -85,7 +85,7 @@ public final class MatrixWorkload extends Workload {
         addPublisher("http-message", text::postMessages, HOME, NO_HOME, STREAM);
         addPublisher("subject", grpc::publishToSubjects, HOME, NO_HOME, STREAM);
         addPublisher("amqp-confirm", amqp::publishWithConfirms, HOME, NO_HOME, STREAM);
-        addPublisher("amqp-tx", amqp::publishInTransactions, HOME, NO_HOME);
+        addPublisher("amqp-tx", amqp::publishInTransactions, HOME, NO_HOME, STREAM);
         addPublisher("stomp", text::sendByStomp, HOME, NO_HOME, STREAM);
         addPublisher("mqtt-1", mqtt.publisher(MqttQoS.AT_LEAST_ONCE), HOME, NO_HOME, STREAM);
         addPublisher("mqtt-2", mqtt.publisher(MqttQoS.EXACTLY_ONCE), HOME, NO_HOME, STREAM);

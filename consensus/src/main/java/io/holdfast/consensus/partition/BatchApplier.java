@@ -1,6 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.consensus.component.TransactionKey;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.dedup.KnownId;
 import io.holdfast.consensus.dedup.MessageId;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * loaded.
  */
 final class BatchApplier {
+    /** Of all open transactions: records of a stream, or message ids. Replicas keep them in memory. */
+    private static final int UNCOMMITTED_MAX = 100_000;
+
     private final ProducerTable producers;
     private final ScheduleTable schedule;
     private final DedupTable dedup;
@@ -140,8 +144,17 @@ final class BatchApplier {
         }
         List<MessageId> ids = ids(batch, skip);
         long window = batch.getMessageIds().getWindowMs();
+        TransactionKey transaction = deferring(batch);
+        if (transaction != null
+                && Math.max(dedup.uncommittedCount() + ids.size(), stream.uncommittedCount() + records.size())
+                        > UNCOMMITTED_MAX) {
+            return refused(BatchResult.BATCH_RESULT_TOO_MANY_UNCOMMITTED, UNCOMMITTED_MAX);
+        }
         Set<MessageId> seen = new HashSet<>();
         for (MessageId id : ids) {
+            if (dedup.isUndecided(id, transaction)) {
+                return refused(BatchResult.BATCH_RESULT_ID_UNCOMMITTED, 0);
+            }
             KnownId known = dedup.find(id, nowMs, window);
             if (known != null && batch.getRecordCount() == 1) {
                 enterProducer(batch, 0, known.offset(), known.dueMs(), nowMs);
@@ -166,14 +179,28 @@ final class BatchApplier {
         if (!batch.hasScheduled()) {
             enterProducer(batch, skip, endOfLog, null, nowMs);
             for (int i = 0; i < ids.size(); i++) {
-                dedup.add(ids.get(i), nowMs, endOfLog + i, null);
+                enterId(batch, ids.get(i), nowMs, endOfLog + i, null);
             }
             return appended(endOfLog, skip);
         }
         SchedulePosition position = schedule(batch);
         enterProducer(batch, 0, position.number(), position.dueMs(), nowMs);
-        ids.forEach(id -> dedup.add(id, nowMs, position.number(), position.dueMs()));
+        ids.forEach(id -> enterId(batch, id, nowMs, position.number(), position.dueMs()));
         return scheduled(position);
+    }
+
+    /** The transaction for whose commit the effects of the batch wait; null if they do not wait. */
+    static @Nullable TransactionKey deferring(BatchHeader batch) {
+        return batch.getDefersEffects() ? TransactionKey.of(batch.getTransaction()) : null;
+    }
+
+    private void enterId(BatchHeader batch, MessageId id, long nowMs, long place, @Nullable Long dueMs) {
+        TransactionKey transaction = deferring(batch);
+        if (transaction == null) {
+            dedup.add(id, nowMs, place, dueMs);
+        } else {
+            dedup.addUncommitted(transaction, id, batch.getMessageIds().getWindowMs(), place, dueMs);
+        }
     }
 
     private BatchReply admitCopy(ScheduledBatch record) throws IOException {

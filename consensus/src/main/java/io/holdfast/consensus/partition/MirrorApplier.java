@@ -111,7 +111,7 @@ final class MirrorApplier {
                     batch.getCrc(),
                     batch.getGapBefore(),
                     appendMs));
-            stream.appended(stream.decode(batch, position), 0, offset, appendMs);
+            stream.appended(batch, stream.decode(batch, position), 0, offset, appendMs);
             partition.batchAppended(batch, offset, batch.getRecordCount());
             reply.addBatchesBuilder()
                     .setResult(BatchResult.BATCH_RESULT_APPENDED)

@@ -287,7 +287,7 @@ final class PartitionState {
                 int count = batch.getRecordCount() - skip;
                 accepted.add(new AcceptedBatch(
                         position, batch.getSize(), count, skip, batch.getCrc(), batch.getGapBefore(), nowMs - entryMs));
-                stream.appended(records, skip, offset, nowMs);
+                stream.appended(batch, records, skip, offset, nowMs);
                 batchAppended(batch, offset, count);
                 offset += count;
             }

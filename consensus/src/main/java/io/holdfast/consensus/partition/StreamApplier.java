@@ -61,9 +61,10 @@ final class StreamApplier {
     }
 
     /** @param skip how many of the records were stored before; the next one has the offset */
-    void appended(List<IncomingRecord> records, int skip, long offset, long appendMs) throws IOException {
+    void appended(BatchHeader batch, List<IncomingRecord> records, int skip, long offset, long appendMs)
+            throws IOException {
         if (skip < records.size()) {
-            table.add(records.subList(skip, records.size()), offset - skip, appendMs);
+            table.add(records.subList(skip, records.size()), offset - skip, appendMs, BatchApplier.deferring(batch));
         }
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence producer and sequence number; null for a producer that is not idempotent
  */
 public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms terms) {
-    private static final int HEADER_BYTES = 124;
+    private static final int HEADER_BYTES = 127;
     private static final int RELAY_FIELD_BYTES = 4;
 
     /**
@@ -49,6 +49,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private @Nullable Long keysVersion;
         private @Nullable Redriven redriven;
         private @Nullable TransactionStamp transaction;
+        private boolean defersEffects;
         private long user;
         private boolean isAdmitted;
         private boolean hasSmallWindow;
@@ -71,6 +72,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.keysVersion = keysVersion;
             copy.redriven = redriven;
             copy.transaction = transaction;
+            copy.defersEffects = defersEffects;
             copy.user = user;
             copy.isAdmitted = isAdmitted;
             copy.hasSmallWindow = hasSmallWindow;
@@ -138,9 +140,16 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.redriven = letter);
         }
 
-        /** Makes the records part of this transaction. The append fails if it has ended. Null for other records. */
-        public Terms withTransaction(@Nullable TransactionStamp stamp) {
-            return with(copy -> copy.transaction = stamp);
+        /**
+         * Makes the records part of this transaction. The append fails if it has ended. Null for other records.
+         *
+         * @param defers whether message ids and the rules of a stream wait for the commit, which needs feature level 4
+         */
+        public Terms withTransaction(@Nullable TransactionStamp stamp, boolean defers) {
+            return with(copy -> {
+                copy.transaction = stamp;
+                copy.defersEffects = defers;
+            });
         }
 
         /** Stands for the sender, who alone can continue its producer. 0 if it is not known, or if others may continue the producer. */
@@ -317,7 +326,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             header.setMessageIds(terms.ids.toHeader());
         }
         if (terms.transaction != null) {
-            header.setTransaction(terms.transaction);
+            header.setTransaction(terms.transaction).setDefersEffects(terms.defersEffects);
         }
         if (terms.indexedMs != null) {
             header.setIndexedTimestampMs(terms.indexedMs);

@@ -76,6 +76,14 @@ public final class BatchReplies {
                         ErrorReason.ERROR_REASON_UNAVAILABLE,
                         "try again: another append just stored a record of this batch",
                         RETRY_AFTER);
+            case BATCH_RESULT_ID_UNCOMMITTED ->
+                Refusal.later(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "try again: an open transaction has a record with this message id",
+                        RETRY_AFTER);
+            case BATCH_RESULT_TOO_MANY_UNCOMMITTED ->
+                Refusal.invalid("commit more often: open transactions may have " + expected
+                        + " records in a stream, or message ids in a partition");
             case BATCH_RESULT_KEYS_MOVED ->
                 Refusal.of(
                         ErrorReason.ERROR_REASON_KEYS_MOVED,

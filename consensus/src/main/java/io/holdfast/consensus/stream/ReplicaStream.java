@@ -24,10 +24,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,29 +150,36 @@ public final class ReplicaStream implements ReplicaComponent {
         return step;
     }
 
-    /** The offset of the last record that matches; -1 if there is none. */
+    /** Like {@link #find} to the end of the log, but stops at an uncommitted record that matches. */
+    public StreamSearch.Step findReadable(StreamFilter filter, long from, int max) {
+        StreamSearch.Step found = find(filter, from, replica.highWatermark(), max);
+        return search(search -> search.untilUncommitted(found));
+    }
+
+    /** The offset of the last committed record that matches; -1 if there is none. */
     public long last(StreamFilter filter) {
         List<Subject> exact = filter.exactSubjects();
-        if (!exact.isEmpty()) {
-            return search(search -> search.last(exact));
+        OptionalLong known = exact.isEmpty() ? OptionalLong.empty() : search(search -> search.last(exact));
+        if (known.isPresent()) {
+            return known.getAsLong();
         }
-        long end;
+        long stable;
         long last;
-        do { // the record can be replaced during the search
-            end = replica.highWatermark();
+        do { // the record can be replaced during the search, also by a commit
+            stable = replica.stableOffset();
             last = fromEnd(filter, 1);
-        } while (last < 0 && find(filter, end, replica.highWatermark(), 1).offsets().length > 0);
+        } while (last < 0
+                && committed(filter, stable, replica.highWatermark()).findAny().isPresent());
         return last;
     }
 
-    /** The offset of the record that matches and has this place, counted from 1 at the end; -1 if there are fewer. */
+    /** The offset of the committed record that matches and has this place, counted from 1 at the end; -1 if there are fewer. */
     public long fromEnd(StreamFilter filter, long place) {
         long left = place;
         long until = replica.highWatermark();
         for (int width = RecordPage.OFFSETS; until > 0; width = Math.min(2 * width, StreamSearch.STEP_RECORDS)) {
             long from = Math.max(0, until - width);
-            long[] offsets =
-                    steps(filter, from, until).flatMapToLong(Arrays::stream).toArray();
+            long[] offsets = committed(filter, from, until).toArray();
             if (offsets.length >= left) {
                 return offsets[(int) (offsets.length - left)];
             }
@@ -178,6 +187,12 @@ public final class ReplicaStream implements ReplicaComponent {
             until = search(search -> search.endBefore(from));
         }
         return -1;
+    }
+
+    private LongStream committed(StreamFilter filter, long from, long until) {
+        return steps(filter, from, until)
+                .<long[]>map(found -> search(search -> search.committed(found)))
+                .flatMapToLong(Arrays::stream);
     }
 
     /** All offsets that match in a range, in parts. */

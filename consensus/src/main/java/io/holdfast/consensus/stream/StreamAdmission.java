@@ -41,7 +41,7 @@ final class StreamAdmission {
         if (config.getSealed()) {
             return refusal(StreamViolation.STREAM_VIOLATION_SEALED);
         }
-        if (batch.hasTransaction()) {
+        if (batch.hasTransaction() && !batch.getDefersEffects()) {
             return refusal(StreamViolation.STREAM_VIOLATION_TRANSACTION);
         }
         boolean isConditional = incoming.stream().anyMatch(IncomingRecord::isConditional);

@@ -31,13 +31,12 @@ final class StreamIndex {
         first = present.next(0);
     }
 
-    /** Returns how many records its subject has now. */
-    long add(long offset, RecordPage.Entry record) throws IOException {
+    void add(long offset, RecordPage.Entry record) throws IOException {
         present.add(offset);
         pages.grown(pages.change(offset / RecordPage.OFFSETS).add(offset, record));
         bytes += record.bytes();
         first = Math.min(first, offset);
-        return subjects.add(record.subject(), offset);
+        subjects.add(record.subject(), offset);
     }
 
     /** @param offset of a record */

@@ -48,7 +48,8 @@ public final class StreamRefusals {
             case STREAM_VIOLATION_SEALED -> "write to another topic: this stream is sealed";
             case STREAM_VIOLATION_ROLLUP ->
                 "set allow_rollup of the stream, and the header " + HeaderNames.ROLLUP + " to subject or all";
-            case STREAM_VIOLATION_TRANSACTION -> "send the records outside a transaction: a stream takes none";
+            case STREAM_VIOLATION_TRANSACTION ->
+                "raise the feature level to 4: below it, a stream takes no transactions";
             default -> "remove the condition or the due time: a scheduled record has no offset yet";
         };
     }

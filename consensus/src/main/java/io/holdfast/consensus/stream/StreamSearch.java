@@ -2,6 +2,7 @@ package io.holdfast.consensus.stream;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Range;
 import io.holdfast.subject.Subject;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public final class StreamSearch {
     private static final int KEPT_FILTERS_MAX = 4_096;
 
     private final StreamIndex index;
+    private final UncommittedRecords uncommitted;
     private final Cache<Reader, Count> counts = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .expireAfterAccess(Duration.ofMinutes(1))
@@ -55,7 +58,8 @@ public final class StreamSearch {
         T of(StreamSearch search) throws IOException;
     }
 
-    StreamSearch(StreamIndex index) {
+    StreamSearch(StreamIndex index, UncommittedRecords uncommitted) {
+        this.uncommitted = uncommitted;
         this.index = index;
     }
 
@@ -63,11 +67,37 @@ public final class StreamSearch {
         return offset >= index.floor() && index.present.has(offset);
     }
 
+    public boolean hasCommitted(long offset) throws IOException {
+        return has(offset) && !uncommitted.has(offset);
+    }
+
+    /** Ends a step at its first uncommitted record. A reader that passed it would miss it after the commit. */
+    public Step untilUncommitted(Step step) {
+        for (int i = 0; i < step.offsets.length; i++) {
+            if (uncommitted.has(step.offsets[i])) {
+                return new Step(Arrays.copyOf(step.offsets, i), step.offsets[i]);
+            }
+        }
+        return step;
+    }
+
+    /** Those of the offsets that have committed records. */
+    long[] committed(long[] offsets) throws IOException {
+        LongStream.Builder found = LongStream.builder();
+        for (long offset : offsets) {
+            if (hasCommitted(offset)) {
+                found.add(offset);
+            }
+        }
+        return found.build().toArray();
+    }
+
     /** @param offset of a record */
     public Subject subjectAt(long offset) throws IOException {
         return index.at(offset).subject();
     }
 
+    /** Also finds uncommitted records. */
     public Step find(StreamFilter filter, long from, long until, int max) throws IOException {
         List<Subject> exact = filter.exactSubjects();
         LongStream.Builder found = LongStream.builder();
@@ -98,7 +128,7 @@ public final class StreamSearch {
     private boolean isSuperseded(StreamFilter filter, long offset) throws IOException {
         return offset < filter.lastPerSubjectUntil()
                 && index.present.size() > index.subjects.size()
-                && index.subjects.next(subjectAt(offset), offset + 1) < filter.lastPerSubjectUntil();
+                && uncommitted.nextCommitted(subjectAt(offset), offset + 1) < filter.lastPerSubjectUntil();
     }
 
     /** See {@link OffsetBitmap#endBefore}. */
@@ -106,24 +136,24 @@ public final class StreamSearch {
         return index.present.endBefore(offset);
     }
 
-    /** -1 if they have no record. */
-    long last(List<Subject> subjects) throws IOException {
+    /** -1 if they have no record, and empty if the last one is uncommitted. */
+    OptionalLong last(List<Subject> subjects) throws IOException {
         long last = -1;
         for (Subject subject : subjects) {
             last = Math.max(last, index.last(subject));
         }
-        return last;
+        return uncommitted.has(last) ? OptionalLong.empty() : OptionalLong.of(last);
     }
 
     /**
-     * How many records match from an offset on. A reader that moves on pays only for the records that it has passed.
+     * How many committed records match from an offset on. A reader that moves on pays only for the records that it has passed.
      *
      * @return -1 if it needs a further call
      */
     long count(long readerId, StreamFilter filter, long offset, long endOfLog) throws IOException {
         long from = Math.max(offset, index.floor());
         if (filter.subjects().isEmpty() && from >= filter.lastPerSubjectUntil()) {
-            return index.present.countFrom(from);
+            return index.present.countFrom(from) - countUncommitted(filter, from, Long.MAX_VALUE);
         }
         Reader reader = new Reader(readerId, filter);
         Count count = counts.asMap().computeIfAbsent(reader, first -> new Count());
@@ -137,7 +167,22 @@ public final class StreamSearch {
         if (endOfLog - from <= SHORT_OFFSETS) {
             counts.invalidate(reader);
         }
-        return count.records;
+        return count.records - countUncommitted(filter, from, count.until);
+    }
+
+    private long countUncommitted(StreamFilter filter, long from, long until) throws IOException {
+        long count = 0;
+        for (Range<Long> range : uncommitted.rangesFrom(from)) {
+            for (long offset = range.lowerEndpoint(); offset < Math.min(until, range.upperEndpoint()); offset++) {
+                count += hasSubject(filter, offset) && !isSuperseded(filter, offset) ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    /** Call it before a transaction with this first record ends. That can change which record is the last one of a subject. */
+    void ending(long offset) {
+        counts.asMap().keySet().removeIf(reader -> offset < reader.filter.lastPerSubjectUntil());
     }
 
     /** The start is exact after each call, so that callers with the same id cannot keep each other from finishing. */
@@ -180,9 +225,11 @@ public final class StreamSearch {
     /** Visits some subjects with their numbers of records, in order. Returns where to continue; null at the end. */
     byte @Nullable [] subjects(byte[] prefix, byte[] from, ObjLongConsumer<Subject> visitor) throws IOException {
         NavigableMap<byte[], SubjectOffsets.Row> rows = index.subjects.subjects.scan(prefix, from, STEP_RECORDS);
-        rows.forEach((subject, row) -> {
-            if (row.records() > 0) {
-                visitor.accept(Subject.parse(subject), row.records());
+        rows.forEach((key, row) -> {
+            Subject subject = Subject.parse(key);
+            long records = row.records() - uncommitted.count(subject);
+            if (records > 0) {
+                visitor.accept(subject, records);
             }
         });
         return rows.size() < STEP_RECORDS ? null : Arrays.copyOf(rows.lastKey(), rows.lastKey().length + 1);

@@ -3,16 +3,21 @@ package io.holdfast.consensus.stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
+import io.holdfast.consensus.component.TransactionKey;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.StreamRefusal;
 import io.holdfast.internal.v1.StreamRow;
 import io.holdfast.internal.v1.StreamRules;
+import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.UncommittedRecord;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.state.StateTables.Update;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.DescribeStreamResponse;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.StreamConfig;
@@ -27,6 +32,7 @@ public final class StreamTable implements ReplicatedTable {
     public static final TableType<StreamTable> TYPE = new TableType<>(13, StreamTable::new);
 
     private final StreamIndex index;
+    private final UncommittedRecords uncommitted;
     private final StreamSearch search;
     private StreamRules rules;
     private long uncheckedFrom;
@@ -44,7 +50,8 @@ public final class StreamTable implements ReplicatedTable {
         byte[] stored = rows.get(rows.headKey());
         StreamRow head = stored == null ? StreamRow.getDefaultInstance() : StreamRow.parseFrom(stored);
         index = new StreamIndex(rows, head);
-        search = new StreamSearch(index);
+        uncommitted = new UncommittedRecords(index, head.getUncommittedList());
+        search = new StreamSearch(index, uncommitted);
         rules = head.getRules();
         uncheckedFrom = head.hasUncheckedFrom() ? head.getUncheckedFrom() : OffsetBitmap.NONE;
         lastId = head.getLastId();
@@ -64,7 +71,8 @@ public final class StreamTable implements ReplicatedTable {
         }
         for (int i = 0; i < StreamSearch.STEP_RECORDS && uncheckedFrom != OffsetBitmap.NONE; i++) {
             if (index.present.has(uncheckedFrom)
-                    && index.subjects.count(search.subjectAt(uncheckedFrom)) > config().getSubjectRecordsMax()) {
+                    && !uncommitted.has(uncheckedFrom)
+                    && hasTooMany(search.subjectAt(uncheckedFrom))) {
                 remove(uncheckedFrom);
             }
             uncheckedFrom = index.present.next(uncheckedFrom + 1);
@@ -85,23 +93,64 @@ public final class StreamTable implements ReplicatedTable {
         return refusal;
     }
 
-    /** Adds records of a batch that begins at this offset, and removes those that they displace. */
-    public void add(List<IncomingRecord> records, long baseOffset, long appendMs) throws IOException {
+    /**
+     * Adds records of a batch that begins at this offset, and removes those that they displace.
+     *
+     * @param transaction if not null, they displace records only at its commit
+     */
+    public void add(List<IncomingRecord> records, long baseOffset, long appendMs, @Nullable TransactionKey transaction)
+            throws IOException {
         for (IncomingRecord record : records) {
             long offset = baseOffset + record.offsetDelta;
-            long count = index.add(offset, new RecordPage.Entry(record.subject, record.bytes, appendMs));
-            long surplus = StreamAdmission.exceeds(count, config().getSubjectRecordsMax()) ? 1 : 0;
+            index.add(offset, new RecordPage.Entry(record.subject, record.bytes, appendMs));
             String rollup = config().getAllowRollup() ? record.rollup() : "";
-            if (rollup.equals(IncomingRecord.ROLLUP_ALL)) {
-                index.raiseFloor(offset);
-            }
-            for (long left = rollup.equals(IncomingRecord.ROLLUP_SUBJECT) ? count - 1 : surplus; left > 0; left--) {
-                remove(index.subjects.next(record.subject, 0));
+            if (transaction == null) {
+                displace(offset, record.subject, rollup);
+            } else {
+                uncommitted.add(transaction, offset, rollup);
             }
             lastId = record.header(HeaderNames.MESSAGE_ID);
             lastAppendMs = appendMs;
         }
         removeOldest(records.size() + StreamSearch.STEP_RECORDS, appendMs);
+    }
+
+    private void displace(long offset, Subject subject, String rollup) throws IOException {
+        if (rollup.equals(IncomingRecord.ROLLUP_ALL)) {
+            index.raiseFloor(offset);
+        } else if (rollup.equals(IncomingRecord.ROLLUP_SUBJECT)) {
+            for (long older = uncommitted.nextCommitted(subject, 0);
+                    older < offset;
+                    older = uncommitted.nextCommitted(subject, older)) {
+                remove(older);
+            }
+        }
+        if (hasTooMany(subject)) {
+            remove(uncommitted.nextCommitted(subject, 0));
+        }
+    }
+
+    private boolean hasTooMany(Subject subject) throws IOException {
+        return StreamAdmission.exceeds(
+                index.subjects.count(subject) - uncommitted.count(subject), config().getSubjectRecordsMax());
+    }
+
+    @Override
+    public void transactionEnded(TransactionEnd end, AppliedEntry entry) throws IOException {
+        List<UncommittedRecord> records = uncommitted.end(TransactionKey.of(end));
+        if (records.isEmpty()) {
+            return;
+        }
+        search.ending(records.get(0).getOffset());
+        for (UncommittedRecord record : records) {
+            uncommitted.remove(record.getOffset());
+            if (end.getCommit()) {
+                displace(record.getOffset(), search.subjectAt(record.getOffset()), record.getRollup());
+            } else {
+                remove(record.getOffset());
+            }
+        }
+        removeOldest(records.size() + StreamSearch.STEP_RECORDS, entry.nowMs());
     }
 
     private void removeOldest(int max, long nowMs) throws IOException {
@@ -110,14 +159,16 @@ public final class StreamTable implements ReplicatedTable {
         }
     }
 
-    /** Returns how many records the ranges had. */
+    /** Returns how many committed records the ranges had. Others stay. */
     public long remove(List<OffsetRange> ranges) throws IOException {
         long before = index.present.size();
         for (OffsetRange range : ranges) {
             for (long offset = index.present.next(range.from());
                     offset < range.until();
-                    offset = index.present.next(offset)) {
-                remove(offset);
+                    offset = index.present.next(offset + 1)) {
+                if (!uncommitted.has(offset)) {
+                    remove(offset);
+                }
             }
         }
         return before - index.present.size();
@@ -159,9 +210,12 @@ public final class StreamTable implements ReplicatedTable {
     }
 
     private long oldestDueMs() throws IOException {
+        if (uncommitted.has(index.first())) {
+            return Long.MAX_VALUE;
+        }
         StreamConfig config = config();
-        boolean isTooLarge = StreamAdmission.exceeds(index.present.size(), config.getRecordsMax())
-                || StreamAdmission.exceeds(index.bytes(), config.getBytesMax());
+        boolean isTooLarge = StreamAdmission.exceeds(index.present.size() - uncommitted.size(), config.getRecordsMax())
+                || StreamAdmission.exceeds(index.bytes() - uncommitted.bytes(), config.getBytesMax());
         if (index.first() < index.floor() || (isTooLarge && !config.getRejectWhenFull())) {
             return 0;
         }
@@ -178,6 +232,10 @@ public final class StreamTable implements ReplicatedTable {
 
     public StreamConfig config() {
         return rules.getConfig();
+    }
+
+    public int uncommittedCount() {
+        return uncommitted.size();
     }
 
     boolean wouldChangeTo(StreamRules next) {
@@ -224,9 +282,9 @@ public final class StreamTable implements ReplicatedTable {
 
     DescribeStreamResponse.Builder describe(long endOfLog) throws IOException {
         DescribeStreamResponse.Builder state = DescribeStreamResponse.newBuilder()
-                .setRecords(index.present.size())
-                .setBytes(index.bytes())
-                .setSubjects(index.subjects.size())
+                .setRecords(index.present.size() - uncommitted.size())
+                .setBytes(index.bytes() - uncommitted.bytes())
+                .setSubjects(index.subjects.size() - uncommitted.newSubjects())
                 .setFirstOffset(firstOffset(endOfLog))
                 .setEndOffset(endOfLog);
         if (index.present.size() > 0) {
@@ -241,8 +299,11 @@ public final class StreamTable implements ReplicatedTable {
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
         if (isStream()) {
-            StreamRow.Builder head =
-                    index.row().setRules(rules).setLastId(lastId).setLastAppendMs(lastAppendMs);
+            StreamRow.Builder head = index.row()
+                    .setRules(rules)
+                    .setLastId(lastId)
+                    .setLastAppendMs(lastAppendMs)
+                    .addAllUncommitted(uncommitted.rows());
             if (uncheckedFrom != OffsetBitmap.NONE) {
                 head.setUncheckedFrom(uncheckedFrom);
             }
@@ -260,6 +321,6 @@ public final class StreamTable implements ReplicatedTable {
 
     @Override
     public long heapBytes() {
-        return isStream() ? index.caches.stream().mapToLong(RowCache::heapBytes).sum() : 0;
+        return isStream() ? index.caches.stream().mapToLong(RowCache::heapBytes).sum() + uncommitted.heapBytes() : 0;
     }
 }

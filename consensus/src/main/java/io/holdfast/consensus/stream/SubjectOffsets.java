@@ -63,8 +63,7 @@ final class SubjectOffsets {
                 rows, 'C', new RowCache.Codec<>(Longs::toByteArray, Row::new, Row::encode, Row::heapBytes));
     }
 
-    /** Returns how many offsets the subject has now. */
-    long add(Subject subject, long offset) throws IOException {
+    void add(Subject subject, long offset) throws IOException {
         Row row = subjects.change(subject);
         if (row.offsets.size() >= Math.max(CHUNK_OFFSETS_MIN, row.chunks.size())) {
             chunks.change(row.offsets.last()).offsets = row.offsets;
@@ -74,7 +73,7 @@ final class SubjectOffsets {
         row.offsets.add(offset);
         subjects.grown(Long.BYTES);
         size += row.records == 0 ? 1 : 0;
-        return ++row.records;
+        row.records++;
     }
 
     void remove(Subject subject, long offset) throws IOException {

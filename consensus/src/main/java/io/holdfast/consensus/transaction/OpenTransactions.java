@@ -5,6 +5,7 @@ import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.PartitionTransactions;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
+import io.holdfast.consensus.component.TransactionKey;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.EndedTransactionRow;
 import io.holdfast.internal.v1.OpenTransactionRow;
@@ -37,12 +38,6 @@ public final class OpenTransactions implements ReplicatedTable, PartitionTransac
     private static final int TRANSACTION_HEAP_BYTES = 200;
     private static final int RANGE_HEAP_BYTES = 40;
 
-    private record Key(long producerId, long number) {
-        static Key of(TransactionStamp stamp) {
-            return new Key(stamp.getProducerId(), stamp.getNumber());
-        }
-    }
-
     /** @param records in order */
     private record Open(TransactionStamp stamp, List<OffsetRange> records) {
         @Nullable
@@ -51,14 +46,14 @@ public final class OpenTransactions implements ReplicatedTable, PartitionTransac
         }
     }
 
-    private final TreeMap<Key, Open> open =
-            new TreeMap<>(Comparator.comparingLong(Key::producerId).thenComparingLong(Key::number));
+    private final TreeMap<TransactionKey, Open> open = new TreeMap<>(
+            Comparator.comparingLong(TransactionKey::producerId).thenComparingLong(TransactionKey::number));
     private final TreeSet<Long> firstOffsets = new TreeSet<>();
     private final EndedTransactions ended = new EndedTransactions();
     /** Transactions that have a row. Most end before a checkpoint, and never get one. */
-    private final Set<Key> stored = new HashSet<>();
+    private final Set<TransactionKey> stored = new HashSet<>();
     /** Transactions whose row the next checkpoint writes or deletes. */
-    private final Set<Key> dirty = new HashSet<>();
+    private final Set<TransactionKey> dirty = new HashSet<>();
 
     private volatile int count;
 
@@ -66,7 +61,7 @@ public final class OpenTransactions implements ReplicatedTable, PartitionTransac
 
     /** Whether a write with this stamp is accepted: its transaction has not ended. Changes nothing. */
     public boolean accepts(TransactionStamp stamp) {
-        return open.containsKey(Key.of(stamp)) || !ended.includes(stamp);
+        return open.containsKey(TransactionKey.of(stamp)) || !ended.includes(stamp);
     }
 
     @Override
@@ -91,11 +86,11 @@ public final class OpenTransactions implements ReplicatedTable, PartitionTransac
             throw new IllegalStateException("transaction " + stamp.getNumber() + " of " + stamp.getId() + " has ended");
         }
         add(opened(stamp), new OffsetRange(firstOffset, firstOffset + records));
-        dirty.add(Key.of(stamp));
+        dirty.add(TransactionKey.of(stamp));
     }
 
     private Open opened(TransactionStamp stamp) {
-        Key key = Key.of(stamp);
+        TransactionKey key = TransactionKey.of(stamp);
         Open transaction = open.get(key);
         if (transaction == null) {
             transaction = new Open(stamp, new ArrayList<>());
@@ -126,13 +121,13 @@ public final class OpenTransactions implements ReplicatedTable, PartitionTransac
      * @return the records to remove from the log, in order: those of an aborted transaction
      */
     public List<OffsetRange> end(TransactionEnd end, long nowMs) {
-        Key key = new Key(end.getProducerId(), end.getNumber());
+        TransactionKey key = TransactionKey.of(end);
         Open transaction = open.remove(key);
         if (transaction == null) {
-            ended.add(key.producerId, key.number, end.getDeadlineMs(), nowMs);
+            ended.add(key.producerId(), key.number(), end.getDeadlineMs(), nowMs);
             return List.of();
         }
-        ended.add(key.producerId, key.number, transaction.stamp.getDeadlineMs(), nowMs);
+        ended.add(key.producerId(), key.number(), transaction.stamp.getDeadlineMs(), nowMs);
         count = open.size();
         if (stored.contains(key)) {
             dirty.add(key);
@@ -159,8 +154,8 @@ public final class OpenTransactions implements ReplicatedTable, PartitionTransac
 
     /** The open transaction of a producer; null if it has none here. */
     public @Nullable TransactionStamp stampOf(long producerId) {
-        Map.Entry<Key, Open> last = open.floorEntry(new Key(producerId, Long.MAX_VALUE));
-        return last != null && last.getKey().producerId == producerId ? last.getValue().stamp : null;
+        Map.Entry<TransactionKey, Open> last = open.floorEntry(new TransactionKey(producerId, Long.MAX_VALUE));
+        return last != null && last.getKey().producerId() == producerId ? last.getValue().stamp : null;
     }
 
     @Override
@@ -228,10 +223,10 @@ public final class OpenTransactions implements ReplicatedTable, PartitionTransac
 
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
-        for (Key key : dirty) {
+        for (TransactionKey key : dirty) {
             byte[] rowKey = rows.key(2 * Long.BYTES)
-                    .putLong(key.producerId)
-                    .putLong(key.number)
+                    .putLong(key.producerId())
+                    .putLong(key.number())
                     .array();
             Open transaction = open.get(key);
             if (transaction == null) {

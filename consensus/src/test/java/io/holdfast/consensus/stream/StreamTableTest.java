@@ -77,7 +77,7 @@ class StreamTableTest {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
         subjects.forEach(subject -> batch.add(
                 new LogRecord(0, null, null, List.of(new RecordHeader(HeaderNames.SUBJECT, subject.getBytes(UTF_8))))));
-        table.add(table.decode(batch.build()), end, 1);
+        table.add(table.decode(batch.build()), end, 1, null);
         subjects.forEach(subject -> model.put(end++, subject));
         Map<String, Integer> newer = new HashMap<>();
         model.descendingMap()
@@ -100,7 +100,7 @@ class StreamTableTest {
         }
     }
 
-    private static TableReplica<StreamTable> copy(TableReplica<StreamTable> from, TableReplica<StreamTable> to)
+    static TableReplica<StreamTable> copy(TableReplica<StreamTable> from, TableReplica<StreamTable> to)
             throws IOException {
         var copy = from.copyTo(to);
         copy.read();

@@ -187,7 +187,7 @@ public final class StreamReads {
             for (long next = from; ; ) {
                 StreamSearch.Step step = request.getLast()
                         ? last(replica, next)
-                        : replica.stream().find(filter, next, replica.highWatermark(), Math.max(1, recordsMax));
+                        : replica.stream().findReadable(filter, next, Math.max(1, recordsMax));
                 if (recordsMax == 0 || step.offsets().length == 0) {
                     return new RecordConversion.Decoded(
                             List.of(), step.offsets().length == 0 ? step.next() : step.offsets()[0]);
@@ -210,7 +210,7 @@ public final class StreamReads {
         }
 
         private StreamSearch.Step last(PartitionReplica replica, long from) {
-            long end = replica.highWatermark();
+            long end = replica.stableOffset();
             long last = replica.stream().last(filter);
             return last < from
                     ? new StreamSearch.Step(new long[0], Math.max(from, end))

@@ -1,9 +1,9 @@
 package io.holdfast.node.log;
 
-import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
@@ -49,7 +49,8 @@ final class TransactionalBatches {
             return publisher.take(context.principal(), group, bytes, sequence, terms, scheduled);
         }
         appends.leader(group);
-        checkInside(transaction, group, sequence);
+        checkInside(transaction, sequence);
+        boolean defersEffects = defersEffects(group);
         if (scheduled) {
             checkMaySchedule(context);
         }
@@ -64,7 +65,7 @@ final class TransactionalBatches {
                         group,
                         bytes,
                         sequence,
-                        terms.withUser(0).withTransaction(stamp),
+                        terms.withUser(0).withTransaction(stamp, defersEffects),
                         scheduled));
     }
 
@@ -77,17 +78,23 @@ final class TransactionalBatches {
         }
     }
 
-    private void checkInside(TransactionRef transaction, GroupId group, @Nullable Sequence sequence) {
+    private void checkInside(TransactionRef transaction, @Nullable Sequence sequence) {
         if (sequence != null
                 && (sequence.getProducerId() != transaction.getProducerId()
                         || sequence.getEpoch() != transaction.getEpoch())) {
             throw Refusal.invalid("give the sequence the producer id and the epoch of its transaction");
         }
-        TopicRow topic = state.image().topic(group.topicId());
-        if (topic != null && Durations.toMillis(topic.getConfig().getDedupWindow()) > 0) {
-            throw Refusal.invalid("write to topic '" + topic.getName()
-                    + "' outside the transaction: a topic with a dedup_window takes no transactions");
+    }
+
+    /** Whether replicas can let message ids and the rules of a stream wait for the commit. Refuses a topic that needs this otherwise. */
+    private boolean defersEffects(GroupId group) {
+        MetadataImage image = state.image();
+        TopicRow topic = image.topic(group.topicId());
+        if (topic != null && (topic.getConfig().hasStream() || BatchPublisher.dedupWindowMs(topic.getConfig()) > 0)) {
+            FeatureLevel.require(
+                    image, FeatureLevel.FOURTH, "a transaction on a stream or a topic with a dedup_window");
         }
+        return image.supports(FeatureLevel.FOURTH);
     }
 
     /** Only nodes may schedule records in a transaction: replicas keep their positions in memory, and a node limits their number. */

@@ -68,7 +68,7 @@ final class StreamLeader {
 
     private CompletableFuture<Void> sweepAndEnforce() {
         long nowMs = replica.nowMs();
-        long end = replica.highWatermark();
+        long end = replica.stableOffset();
         // A group that this node does not know yet may want the records.
         CompletableFuture<Void> swept = StreamGroups.deletesSettled(topic())
                 ? resources.metadata.refreshed().thenComposeAsync(ok -> sweep(end), node.executor())

@@ -133,7 +133,7 @@ final class StreamOperations {
                 StreamServiceGrpc.getDeleteRecordMethod(),
                 request,
                 replica -> {
-                    if (!replica.stream().search(search -> search.has(offset))) {
+                    if (!replica.stream().search(search -> search.hasCommitted(offset))) {
                         throw Refusal.of(
                                 ErrorReason.ERROR_REASON_RECORD_NOT_FOUND,
                                 "check the offset: the stream has no record at " + Long.toUnsignedString(offset));
