@@ -48,6 +48,10 @@ public record AcquireTerms(
         return credit == null ? recordsMax : credit.records();
     }
 
+    AcquireTerms withRecordsMax(int max) {
+        return new AcquireTerms(max, bytesMax, leaseMs, recordBytesMax, followingMax, credit, selection);
+    }
+
     public AcquireTerms withFollowing(int max) {
         return new AcquireTerms(recordsMax, bytesMax, leaseMs, recordBytesMax, max, credit, selection);
     }

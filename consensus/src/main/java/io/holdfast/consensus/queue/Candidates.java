@@ -6,6 +6,7 @@ import io.holdfast.consensus.queue.state.StatusRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,6 +117,14 @@ final class Candidates {
             candidates.add(new StatusRange(run.from(), Math.min(run.to(), run.from() + left), run.status()));
             left -= run.length();
         }
+    }
+
+    /** How many of all candidates have such a status. */
+    long count(Predicate<Status> which) {
+        return ranges.stream()
+                .filter(run -> which.test(run.status()))
+                .mapToLong(StatusRange::length)
+                .sum();
     }
 
     /** The next offset; -1 if there is none. */

@@ -13,9 +13,11 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueuePriority;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides, at the leader of a partition, which member gets which records next. Any thread; reads from disk. */
@@ -33,6 +35,10 @@ final class Dispatcher {
     private final MemberSelections selections;
     private final BacklogSweeps sweeps;
     private final MemberDemand demand;
+    private final Supplier<MemberTurns> newTurns;
+    /** By group id. */
+    private final Map<Long, MemberTurns> turns = new ConcurrentHashMap<>();
+
     private final ActiveMembers activeMembers = new ActiveMembers();
     /** Credits of the priority levels in weighted groups, by group id. */
     private final Map<Long, double[]> credits = new ConcurrentHashMap<>();
@@ -47,7 +53,9 @@ final class Dispatcher {
             SelectiveGroups selective,
             MemoryShare indexes,
             BacklogSweeps sweeps,
-            MemberDemand demand) {
+            MemberDemand demand,
+            Supplier<MemberTurns> newTurns) {
+        this.newTurns = newTurns;
         this.sweeps = sweeps;
         this.demand = demand;
         this.selective = selective;
@@ -68,6 +76,13 @@ final class Dispatcher {
         activeMembers.seen(groupId, member, System.nanoTime());
     }
 
+    /** Only the consumer of a stream has turns: it has one partition, and its members ask again at once for the rest of their room. */
+    Optional<MemberTurns> turns(long groupId, @Nullable QueuePolicy policy, MemberSelection selection) {
+        return policy == null || policy.consumer() == null || MemberSelections.appliesTo(policy, selection)
+                ? Optional.empty()
+                : Optional.of(turns.computeIfAbsent(groupId, id -> newTurns.get()));
+    }
+
     /** Records that a member wants no more records. */
     void left(long groupId, String member) {
         activeMembers.left(groupId, member);
@@ -83,6 +98,7 @@ final class Dispatcher {
         activeMembers.clear();
         credits.clear();
         rounds.clear();
+        turns.clear();
         selective.clear();
         keyed.clear();
         selections.clear();
@@ -95,6 +111,7 @@ final class Dispatcher {
         activeMembers.forget(groupId);
         credits.remove(groupId);
         rounds.remove(groupId);
+        turns.remove(groupId);
         keyed.forget(groupId);
     }
 
@@ -234,11 +251,17 @@ final class Dispatcher {
         long[] firstBytes = new long[1];
         int max = policy.isPrioritized() ? Candidates.LOOK_AHEAD_RECORDS : terms.recordsMax();
         Candidates own = ownCandidates(from, acquire.groupId(), policy, acquire.member(), terms.selection(), max);
-        List<RecordSelector.Chosen> chosen = from.take(acquire.member(), terms, own, bytes -> {
+        Optional<MemberTurns> line = turns(acquire.groupId(), policy, terms.selection());
+        // At least one, because an empty answer says that no record is ready.
+        AcquireTerms share = line.map(one -> terms.withRecordsMax(
+                        Math.min(terms.recordsMax(), Math.max(1, one.share(acquire.member(), from.ready())))))
+                .orElse(terms);
+        List<RecordSelector.Chosen> chosen = from.take(acquire.member(), share, own, bytes -> {
             firstBytes[0] = bytes;
             return terms.allows(bytes) && records.tryHold(bytes, acquire.result());
         });
         served(acquire.groupId(), acquire.member(), terms, chosen.size());
+        line.ifPresent(one -> one.served(acquire.member(), chosen.size()));
         if (!terms.allows(firstBytes[0])) {
             throw AcquireTerms.needs(firstBytes[0]);
         }
@@ -333,6 +356,11 @@ final class Dispatcher {
         RecordSelector choice = look(groupId, policy, null, 1, clock.nowMs(), partition.stableOffset());
         if (choice == null || !hasTurn(policy, groupId, member)) {
             return choice == null;
+        }
+        if (turns(groupId, policy, selection)
+                .filter(line -> line.share(member, choice.ready()) == 0)
+                .isPresent()) {
+            return false;
         }
         Candidates own;
         try {

@@ -83,8 +83,16 @@ public final class QueueCoordinator {
         sweeps = new BacklogSweeps(partition, this, records, resources);
         admission = new BacklogAdmission(sweeps, resources);
 
-        dispatcher =
-                new Dispatcher(partition, policies, records, clock, selective, resources.keyIndexes(), sweeps, demand);
+        dispatcher = new Dispatcher(
+                partition,
+                policies,
+                records,
+                clock,
+                selective,
+                resources.keyIndexes(),
+                sweeps,
+                demand,
+                () -> new MemberTurns(resources.timer(), this::wake));
         lapsed = new LapsedMembers(clock::nowMs);
         waiters = new ReadyWaiters(partition, executor, resources.timer(), lapsed, this::canAcquire);
         credit = new StandingCredit(partition, dispatcher, records, waiters, resources.timer(), this::offer);
@@ -136,6 +144,7 @@ public final class QueueCoordinator {
                 new QueueRequest.Acquire(groupId, member, terms, early, new CompletableFuture<>());
         QueuePolicy policy = policies.of(groupId);
         dispatcher.seen(groupId, policy, member, terms.selection());
+        dispatcher.turns(groupId, policy, terms.selection()).ifPresent(line -> line.asks(member, terms.recordsMax()));
         if (terms.credit() == null || policy == null || policy.isExclusive()) { // even an empty answer takes its turn
             return select(acquire);
         }
@@ -197,6 +206,9 @@ public final class QueueCoordinator {
         boolean wasAwaited = credit.awaitsAppends();
         ReadyWaiters.Waiter waiter = new ReadyWaiters.Waiter(groupId, member, terms);
         credit.waits(waiter);
+        dispatcher
+                .turns(groupId, policies.of(groupId), terms.selection())
+                .ifPresent(line -> line.waits(member, waiter.ready));
         CompletableFuture<List<LeasedRecord>> ready = waiters.add(waiter);
         demand.waits(groupId, member, ready);
         if (!wasAwaited

@@ -195,6 +195,13 @@ final class RecordSelector {
         return chosen;
     }
 
+    /** About how many more records the members can get together. */
+    long ready() {
+        long again = ofAll.count(status -> status.failed() > 0);
+        long left = ofAll.count(status -> true) - takenBy.size();
+        return policy.paused() ? 0 : Math.max(0, again + Math.min(left - again, Math.max(0, firstRoom)));
+    }
+
     private static long size(RecordCache.Found found) {
         return DELIVERY_BYTES + RecordCache.size(found.record());
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.record.RecordHeader;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The pulls of one connection that wait for a consumer, oldest first. */
+/** The pulls of one connection that wait for a consumer. They take turns. */
 final class PullDemand implements Demand {
     private static final int PULL_BYTES = 768;
     private static final String TIMEOUT = "408 Request Timeout";
@@ -152,6 +153,8 @@ final class PullDemand implements Demand {
                 pull.bytes -= size;
                 if (--pull.messages == 0 || (size > 0 && pull.bytes == 0)) {
                     finish(pulls.remove(), pull.bytes > 0 ? "409 Batch Completed" : null);
+                } else {
+                    pulls.add(pulls.remove());
                 }
                 return true;
             }
