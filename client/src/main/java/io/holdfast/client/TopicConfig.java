@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     partition then refuses new records
  * @param rejectWhenFull a partition that has reached {@code retainBytes} refuses new records, instead of deleting the oldest
  * @param dedupWindow a partition ignores a record if it stored one with the same message id within this time; 1 s
- *     to 7 days. null: message ids are ignored
+ *     to 100 years. null: message ids are ignored
  * @param compaction of the records with the same key only the last one is kept. null: all are kept
  * @param publishBytesPerSecond bytes of new records that each partition accepts per second, as they are sent. More is refused with
  *     QUOTA_EXCEEDED. 0: no limit
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param timestampBeforeMax a record is refused if its timestamp is more than this before the leader's clock. null: no limit
  * @param timestampAfterMax the same for a timestamp after the leader's clock
  * @param kafkaSettings settings that Kafka's clients have set and read back, such as {@code segment.ms}. They have no effect
- * @param subjects the topic stores the messages of these subjects: at most 100 filters, such as {@code orders.>}. No other topic may list
+ * @param subjects the topic stores the messages of these subjects: at most 1,000 filters, such as {@code orders.>}. No other topic may list
  *     one of the subjects
  * @param stream makes a new topic a stream, with one partition. null: it is none, or in an update: its limits stay
  * @param ephemeral a new topic is deleted with its last queue group. An update cannot change it

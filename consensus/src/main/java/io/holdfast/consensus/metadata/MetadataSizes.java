@@ -25,7 +25,7 @@ public final class MetadataSizes {
             bytes += topic.getSerializedSize() + (long) topic.getAssignmentsCount() * PARTITION_BYTES;
         }
         for (GroupRow group : image.groups().all()) {
-            bytes += group.getConfig().getStreamConsumer().getSerializedSize();
+            bytes += group.getConfig().getSerializedSize();
         }
         for (Namespace namespace : image.namespaces().all().values()) {
             bytes += namespace.argumentValues() * ARGUMENT_BYTES;

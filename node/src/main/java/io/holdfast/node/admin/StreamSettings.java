@@ -11,7 +11,7 @@ import io.holdfast.v1.TopicConfig;
 
 /** Validates the settings of a topic that is a stream. Each check throws a {@link Refusal}. */
 public final class StreamSettings {
-    private static final int JSON_BYTES_MAX = 16 << 10;
+    private static final int JSON_BYTES_MAX = 160 << 10;
     private static final long AGE_MS_MIN = 100;
     private static final long FIRST_OFFSET_MAX = 1L << 53;
 

@@ -19,7 +19,7 @@ public final class TopicSettings {
     /** Of every length of time that has no lower limit. */
     public static final long SECONDS_MAX = Units.LONG_DURATION_MAX.toSeconds();
 
-    private static final long DEDUP_SECONDS_MAX = 7 * 86_400;
+    private static final long DEDUP_SECONDS_MAX = 36_600 * 86_400L;
     private static final int KAFKA_SETTINGS_MAX = 64;
     private static final int KAFKA_NAME_CHARS_MAX = 100;
     private static final int KAFKA_VALUE_CHARS_MAX = 4096;
@@ -41,7 +41,7 @@ public final class TopicSettings {
         }
         if (config.hasDedupWindow()
                 && !isWithin(config.getDedupWindow(), config.hasStream() ? 0 : 1, DEDUP_SECONDS_MAX)) {
-            throw Refusal.invalid("use a dedup window of " + (config.hasStream() ? "up" : "1 s") + " to 7 days");
+            throw Refusal.invalid("use a dedup window of " + (config.hasStream() ? "up" : "1 s") + " to 100 years");
         }
         if (config.hasCompaction()) {
             check(image, config.getCompaction());

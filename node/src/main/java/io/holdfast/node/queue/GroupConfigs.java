@@ -30,7 +30,7 @@ public final class GroupConfigs {
     private static final int FAILURES_MAX_DEFAULT = 10;
 
     private static final int FAILURES_MAX_MAX = 1000;
-    private static final int EXPIRY_DELAYS_MAX = 100;
+    private static final int EXPIRY_DELAYS_MAX = 1_000;
     private static final int IN_FLIGHT_MAX_DEFAULT = 10_000;
     public static final int IN_FLIGHT_MAX_MAX = 100_000;
 

@@ -9,7 +9,7 @@ import java.util.List;
 /** Parses the subjects and filters of requests, for all protocols. Each method throws a {@link Refusal}. */
 public final class SubjectNames {
     /** In one list. */
-    public static final int FILTERS_MAX = 100;
+    public static final int FILTERS_MAX = 1_000;
 
     private SubjectNames() {}
 
