@@ -5,9 +5,11 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.nats.client.KeyValue;
 import io.nats.client.Message;
+import io.nats.client.Subscription;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -98,6 +101,114 @@ class JetStreamIT {
         assertThat(next.connection().request(held.getReplyTo(), null, PATIENCE)).isNotNull();
         assertThat(site.run(0, "consume held --queue packer").lines()).containsExactly("b");
         assertThat(next.info("packer", "ack_floor/stream_seq")).isEqualTo(2);
+    }
+
+    @Test
+    void shouldShareABurstAmongTheWorkersOfAllNodes() throws Exception {
+        JetStreamUser user = user(site, 1, "burst").create("");
+        user.consumer("c", "ack_wait:600000000000");
+        List<Subscription> workers = new ArrayList<>();
+        for (int node = 1; node <= 3; node++) {
+            workers.add(user(site, node, "burst").pull("c", "100000"));
+        }
+
+        // A worker loses its turn if the machine delays it, so one burst proves nothing.
+        await(
+                "an even burst",
+                PATIENCE,
+                () -> assertDoesNotThrow(() -> burst(user, workers)).equals(List.of(10L, 10L, 10L)));
+    }
+
+    private static List<Long> burst(JetStreamUser user, List<Subscription> workers) throws Exception {
+        await("the workers", PATIENCE, () -> user.info("c", "num_waiting") == workers.size());
+        user.publish("a".repeat(30));
+        await(
+                "the jobs",
+                PATIENCE,
+                () -> workers.stream()
+                                .mapToLong(Subscription::getPendingMessageCount)
+                                .sum()
+                        == 30);
+        List<Long> counts =
+                workers.stream().map(Subscription::getPendingMessageCount).toList();
+        for (Subscription worker : workers) {
+            while (worker.getPendingMessageCount() > 0) {
+                NatsClients.next(worker).ack();
+            }
+        }
+        return counts;
+    }
+
+    @Test
+    void shouldContinueAReaderAtAnyNodeWithoutAGroup() throws Exception {
+        JetStreamUser first = user(site, 1, "read").create("");
+        first.publish("abcd");
+        String reader = "stream_name:'@',config:{inactive_threshold:600000000000,";
+        first.call("CONSUMER.CREATE.@.pull", reader + "}");
+        first.call("CONSUMER.CREATE.@.push", reader + "deliver_subject:'to.@'}");
+        assertThat(first.work("pull", 1)).containsExactly(1L);
+        first.connection().close();
+
+        JetStreamUser second = user(site, 2, "read");
+        JetStreamUser third = user(site, 3, "read");
+        assertThat(second.work("pull", 1)).containsExactly(2L);
+        assertThat(NatsClients.next(third.pull("pull", "{'max_bytes':1}"))
+                        .getStatus()
+                        .getCode())
+                .isEqualTo(409);
+        assertThat(third.work("pull", 2)).containsExactly(3L, 4L);
+        assertThat(NatsClients.next(third.connection().subscribe("to.read")).getSubject())
+                .isEqualTo("read.a");
+        assertThat(site.run(0, "queue list")).doesNotContain("pull", "push");
+        third.call("CONSUMER.DELETE.@.pull", "");
+        await(
+                "the deletion",
+                PATIENCE,
+                () -> second.ask("CONSUMER.INFO.@.pull", "").has("error"));
+    }
+
+    @Test
+    void shouldStoreTheAdvisoriesOfIdleConsumersAndTerminatedMessages() throws Exception {
+        JetStreamUser events = user(site, 1, "events");
+        events.call(
+                "STREAM.CREATE.@",
+                "name:'@',subjects:['$JS.EVENT.ADVISORY.CONSUMER.DELETED.idle.*','$JS.EVENT.ADVISORY.CONSUMER.MSG_TERMINATED.idle.*']");
+        events.consumer("c", "");
+        JetStreamUser user = user(site, 2, "idle").create("");
+        user.consumer("c", "");
+        user.publish("a");
+
+        user.connection().publish(user.fetch("c", 1).get(0).getReplyTo(), "+TERM no JSON".getBytes(UTF_8));
+        for (String policy : List.of("none", "explicit")) {
+            user.ask(
+                    "CONSUMER.CREATE.@." + policy,
+                    "stream_name:'@',config:{inactive_threshold:1,ack_policy:'" + policy + "'}");
+        }
+
+        assertThat(events.fetch("c", 3).stream()
+                        .map(one -> new String(one.getData(), UTF_8))
+                        .toList()
+                        .toString())
+                .contains("\"reason\":\"no JSON\"", "\"consumer\":\"none\"", "\"consumer\":\"explicit\"");
+        assertThat(user.call("CONSUMER.NAMES.@", "").get("consumers")).hasSize(1);
+    }
+
+    @Test
+    void shouldTakeLargeDeclarationsButNoDeepOnes() throws Exception {
+        String metadata = "metadata:{schema:'" + "x".repeat(120_000) + "'},";
+        JetStreamUser user = user(site, 1, "large").create(metadata);
+        user.consumer(
+                "c",
+                metadata + "filter_subjects:"
+                        + IntStream.range(0, 150).mapToObj(n -> "'@." + n + "'").toList());
+        user.publish("a7");
+
+        assertThat(user.work("c", 1)).containsExactly(2L);
+        assertThat(user.ask("STREAM.CREATE.deep", "name:'deep',placement:" + "{a:".repeat(998) + "1" + "}".repeat(998))
+                        .toString())
+                .contains("10025", "32 levels");
+        user.call("STREAM.LIST", "");
+        user.call("STREAM.DELETE.@", "");
     }
 
     @Test

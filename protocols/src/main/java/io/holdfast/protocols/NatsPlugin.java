@@ -4,8 +4,10 @@ import io.holdfast.node.CoreServices;
 import io.holdfast.node.ProtocolHost;
 import io.holdfast.node.ProtocolPlugin;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.GatewayReaders;
+import io.holdfast.node.stream.ReaderCopies;
 import io.holdfast.protocols.nats.NatsGateway;
-import io.holdfast.protocols.nats.jetstream.Advisories;
+import io.holdfast.protocols.nats.jetstream.JetStream;
 import java.util.List;
 
 /** Adds the protocol of NATS to a node. */
@@ -19,8 +21,14 @@ public final class NatsPlugin implements ProtocolPlugin {
     @Override
     public void start(ProtocolHost host) {
         CoreServices core = host.core();
-        Advisories advisories = host.started("advisories", new Advisories(core.gateway(), core.node()::ownRequest));
-        core.policies().onGivenUp(advisories::maxDeliveries);
-        host.addGateway(Setting.LISTEN_NATS_PORT, () -> new NatsGateway(core.gateway()));
+        ReaderCopies copies = host.started("readers", new ReaderCopies(core.node()));
+        core.node().api().addInternal(copies.service());
+        GatewayReaders readers = new GatewayReaders(core.node(), core.gateway().operations(), copies);
+        JetStream jetStream =
+                host.started("JetStream", new JetStream(core.gateway(), readers, core.node()::ownRequest));
+        core.policies().onGivenUp(jetStream::gaveUp);
+        core.queueGroups().idle().onExpired(jetStream::expired);
+        copies.onExpired(jetStream::expired);
+        host.addGateway(Setting.LISTEN_NATS_PORT, () -> new NatsGateway(core.gateway(), jetStream));
     }
 }

@@ -11,13 +11,18 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.request.RunningTime;
+import io.holdfast.v1.QueueGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,14 +40,21 @@ public final class IdleQueueGroups implements AutoCloseable {
     /** An ephemeral group ends with its last consumer. This is for a leader that has not seen it leave. */
     private static final long EPHEMERAL_IDLE_MS = 30_000;
 
+    /** Many groups can expire at once. Their deletions must leave room for the other changes of the metadata. */
+    private static final int DELETIONS_MAX = 64;
+
+    private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(5);
+
     private final NodeContext node;
     private final QueueGroupDirectory directory;
     private final Map<Long, Use> uses = new ConcurrentHashMap<>();
+    private final Set<Long> deleting = ConcurrentHashMap.newKeySet();
+    private final RunningTime time = new RunningTime();
     private final RepeatedTask ticks;
+    private volatile Consumer<QueueGroup> onExpired = group -> {};
     private volatile QueueGroups known = QueueGroups.EMPTY;
     private volatile List<GroupRow> expiring = List.of();
 
-    /** @param idleMs counted in ticks, so that a pause of this node does not count */
     private record Use(AtomicLong idleMs, AtomicInteger waiting) {}
 
     IdleQueueGroups(NodeContext node, QueueGroupDirectory directory) {
@@ -54,6 +66,11 @@ public final class IdleQueueGroups implements AutoCloseable {
                 TICK_MS,
                 node.executor(),
                 node.timer());
+    }
+
+    /** The listener of the leader learns of each group that ends unused. */
+    public void onExpired(Consumer<QueueGroup> only) {
+        onExpired = only;
     }
 
     private Use of(GroupRow group) {
@@ -84,6 +101,8 @@ public final class IdleQueueGroups implements AutoCloseable {
     }
 
     private void tick() {
+        long lapMs = time.lapMs();
+        long elapsedMs = expiring.isEmpty() ? 0 : lapMs;
         MetadataImage image = node.state().image();
         if (known != image.groups()) {
             known = image.groups();
@@ -103,9 +122,10 @@ public final class IdleQueueGroups implements AutoCloseable {
                                     group.getConfig().getStreamConsumer().getIdleMax()));
             if (use.waiting.get() > 0 || !canBeUsedHere(image, group)) {
                 use.idleMs.set(0);
-            } else if (use.idleMs.addAndGet(TICK_MS) > idleMsMax) {
-                use.idleMs.set(0);
-                delete(group);
+            } else if (use.idleMs.addAndGet(elapsedMs) > idleMsMax
+                    && deleting.size() < DELETIONS_MAX
+                    && deleting.add(group.getGroupId())) {
+                deleteIf(group, () -> use.idleMs.get() > idleMsMax).thenRun(() -> deleting.remove(group.getGroupId()));
             }
         }
     }
@@ -119,9 +139,13 @@ public final class IdleQueueGroups implements AutoCloseable {
                 && !Mirrors.isReadOnly(image.topic(group.getTopicId()));
     }
 
-    /** A node that was cut off can be wrong about the group, and about its own role. */
     public CompletableFuture<Void> delete(GroupRow group) {
-        RequestContext context = node.ownRequest().withDeadline(Duration.ofSeconds(1));
+        return deleteIf(group, () -> true);
+    }
+
+    /** A node that was cut off can be wrong about the group, and about its own role. */
+    private CompletableFuture<Void> deleteIf(GroupRow group, BooleanSupplier isStillIdle) {
+        RequestContext context = node.ownRequest().withDeadline(DELETION_TIMEOUT);
         return FutureFailures.caught(() -> node.state()
                         .requireReplica(GroupId.ofPartition(group.getTopicId(), 0))
                         .quietBarrier())
@@ -129,13 +153,15 @@ public final class IdleQueueGroups implements AutoCloseable {
                 .thenCompose(image -> group.equals(image.groups().get(group.getGroupId()))
                                 && canBeUsedHere(image, group)
                                 && waiting(group) == 0
-                        ? directory.delete(context, group.getTopic(), group.getName())
-                        : CompletableFuture.completedFuture(group))
+                                && isStillIdle.getAsBoolean()
+                        ? directory
+                                .delete(context, group.getTopic(), group.getName())
+                                .thenRun(() -> onExpired.accept(QueueGroupOperations.toApi(group)))
+                        : CompletableFuture.<Void>completedFuture(null))
                 .exceptionally(failure -> {
                     LOG.debug("cannot delete the idle group {} yet: {}", group.getName(), failure.getMessage());
-                    return group;
-                })
-                .thenAccept(done -> {});
+                    return null;
+                });
     }
 
     @Override

@@ -28,15 +28,16 @@ public final class NatsGateway implements CommandGateway {
     private final JetStream jetStream;
     private final RepeatedTask consumerWatch;
     private volatile @Nullable Object knownGroups;
+    private volatile long knownReaders;
     private volatile ServerInfo info;
 
-    public NatsGateway(GatewayContext gateway) {
+    public NatsGateway(GatewayContext gateway, JetStream jetStream) {
         this.gateway = gateway;
         this.info = describe(false);
-        this.jetStream = new JetStream(gateway);
+        this.jetStream = jetStream;
         this.consumerWatch = new RepeatedTask(
                 this::announceConsumers,
-                () -> knownGroups != gateway.catalog().groupsVersion(),
+                () -> knownGroups != gateway.catalog().groupsVersion() || knownReaders != jetStream.readersVersion(),
                 CONSUMER_WATCH_MS,
                 gateway.executor(),
                 gateway.timer());
@@ -55,7 +56,9 @@ public final class NatsGateway implements CommandGateway {
     /** A client can subscribe to a deliver subject before another one creates its consumer. */
     private void announceConsumers() {
         knownGroups = gateway.catalog().groupsVersion();
-        if (!gateway.catalog().deliverSubjects().isEmpty()) {
+        long readers = jetStream.readersVersion();
+        if (readers != knownReaders || !gateway.catalog().deliverSubjects().isEmpty()) {
+            knownReaders = readers;
             connections.forEach(NatsConnection::pushConsumersChanged);
         }
     }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayReaders;
+import io.holdfast.node.stream.ReaderCopies;
+import io.holdfast.protocols.nats.jetstream.JetStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -78,7 +81,8 @@ class NatsConnectionTest {
     private void start(boolean isSecured) {
         node = new EmbeddedGateways(isSecured);
         context = node.withRouter("listen.nats-port=4222", "live.subscriber-pending=1MiB");
-        gateway = new NatsGateway(context);
+        GatewayReaders readers = new GatewayReaders(node.node, context.operations(), new ReaderCopies(node.node));
+        gateway = new NatsGateway(context, new JetStream(context, readers, node.node::ownRequest));
     }
 
     @AfterEach

@@ -2,6 +2,9 @@ package io.holdfast.protocols.nats.jetstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,6 +14,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.FutureFailures;
@@ -29,14 +33,26 @@ import java.util.function.Predicate;
 
 /** Reads the JSON of requests. An absent field has the zero of its type, and one of another type throws an {@link ApiError}. */
 final class ApiJson {
-    private static final int BYTES_MAX = 128 << 10;
+    private static final int BYTES_MAX = 256 << 10;
+    private static final int DEPTH_MAX = 32;
     private static final int NAME_BYTES_MAX = 255;
     private static final CharMatcher NOT_IN_NAME = CharMatcher.anyOf(" .*>").or(CharMatcher.javaIsoControl());
-    private static final ObjectReader READER = new ObjectMapper()
-            .reader()
-            .with(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader OF_REQUESTS = reader(DEPTH_MAX);
+
+    /** Earlier versions have stored deeper JSON. */
+    private static final ObjectReader OF_STORED = reader(StreamReadConstraints.DEFAULT_MAX_DEPTH);
 
     private ApiJson() {}
+
+    private static ObjectReader reader(int depthMax) {
+        return new ObjectMapper(JsonFactory.builder()
+                        .streamReadConstraints(StreamReadConstraints.builder()
+                                .maxNestingDepth(depthMax)
+                                .build())
+                        .build())
+                .reader()
+                .with(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    }
 
     static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
@@ -44,8 +60,19 @@ final class ApiJson {
 
     static ObjectNode parse(byte[] body) {
         ApiError.badIf(body.length > BYTES_MAX, 10003, "a request may have " + BYTES_MAX + " bytes");
+        return parse(OF_REQUESTS, body);
+    }
+
+    static ObjectNode parseStored(ByteString declaration) {
+        return parse(OF_STORED, declaration.toByteArray());
+    }
+
+    private static ObjectNode parse(ObjectReader reader, byte[] body) {
         try {
-            return typed(READER.readTree(body), JsonNode::isObject) instanceof ObjectNode json ? json : object();
+            return typed(reader.readTree(body), JsonNode::isObject) instanceof ObjectNode json ? json : object();
+        } catch (StreamConstraintsException e) {
+            throw new ApiError(
+                    400, 10025, "invalid JSON: it has more than " + DEPTH_MAX + " levels, or a huge number or name");
         } catch (IOException e) {
             throw ApiError.invalidJson();
         }
@@ -103,6 +130,10 @@ final class ApiJson {
                 to.set(name, from.get(name));
             }
         }
+    }
+
+    static boolean isTextList(JsonNode value) {
+        return value.isArray() && Streams.stream(value).allMatch(JsonNode::isTextual);
     }
 
     static boolean isTextMap(JsonNode value) {

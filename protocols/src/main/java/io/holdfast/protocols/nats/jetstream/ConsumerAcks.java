@@ -2,6 +2,7 @@ package io.holdfast.protocols.nats.jetstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.util.Durations;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.request.RequestContext;
@@ -12,17 +13,21 @@ import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.Settlement;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the acknowledgements of one connection into settlements. Those that arrive during a call share the next one. On the event loop. */
 final class ConsumerAcks {
     static final String PREFIX = "$JS.ACK.";
     static final String NEXT = "+NXT";
+    private static final String TERM = "+TERM";
+    private static final int REASON_CHARACTERS_MAX = 16_384;
     private static final int BATCH_MAX = 4_096;
 
     /** Memory is counted for so many at a time. */
@@ -41,6 +46,7 @@ final class ConsumerAcks {
     private static final class Batch {
         private final SettleRequest.Builder request = SettleRequest.newBuilder();
         private final Map<Integer, Subject> confirmations = new HashMap<>();
+        private final Map<Integer, Runnable> advisories = new LinkedHashMap<>();
         private final CompletableFuture<Void> applied = new CompletableFuture<>();
 
         /** Completes when the messages that were given back so far are ready again. */
@@ -60,7 +66,8 @@ final class ConsumerAcks {
      * @param replyTo gets an empty message when a majority has the acknowledgement on disk
      * @return false if no such queue group is known
      */
-    boolean received(ConsumerName name, long sequence, String body, @Nullable Subject replyTo) {
+    boolean received(AckSubject delivery, String body, @Nullable Subject replyTo) {
+        ConsumerName name = delivery.name();
         Batch last = batches.get(name);
         ConsumerDeclaration consumer = last != null && last.consumer != null && !last.isSent
                 ? last.consumer
@@ -70,16 +77,26 @@ final class ConsumerAcks {
         if (consumer == null) {
             return false;
         }
-        Settlement.Builder settlement = Settlement.newBuilder().setOffset(sequence - 1);
+        Settlement.Builder settlement = Settlement.newBuilder().setOffset(delivery.streamSequence() - 1);
+        Runnable advisory = null;
         if (body.isEmpty()
                 || body.equals("+ACK")
                 || body.equals("+OK")
                 || body.startsWith(NEXT)
-                || body.startsWith("+TERM")) {
+                || body.startsWith(TERM)) {
             settlement
                     .setOutcome(Outcome.OUTCOME_ACCEPT)
                     .setCumulative(consumer.text("ack_policy").equals("all"));
+            if (body.startsWith(TERM)) {
+                String reason = body.substring(
+                                TERM.length(), Math.min(body.length(), TERM.length() + 1 + REASON_CHARACTERS_MAX))
+                        .trim();
+                advisory = () -> jetStream.advisories.terminated(delivery, reason);
+            } else if (consumer.samplePercent() > 0) {
+                advisory = () -> jetStream.advisories.acknowledged(delivery);
+            }
         } else if (body.startsWith("-NAK")) {
+            advisory = () -> jetStream.advisories.naked(delivery);
             settlement
                     .setOutcome(Outcome.OUTCOME_RETRY)
                     .setDelay(Durations.fromNanos(
@@ -90,7 +107,12 @@ final class ConsumerAcks {
             return true;
         }
         add(name, settlement.build(), replyTo);
-        Objects.requireNonNull(batches.get(name)).consumer = consumer;
+        Batch batch = Objects.requireNonNull(batches.get(name));
+        batch.consumer = consumer;
+        if (advisory != null) {
+            batch.advisories.put(batch.request.getSettlementsCount() - 1, advisory);
+            connection.holdUntil(batch.applied, SETTLEMENT_BYTES + body.length());
+        }
         return true;
     }
 
@@ -149,10 +171,14 @@ final class ConsumerAcks {
                 .whenCompleteAsync(
                         (settled, failure) -> {
                             batches.remove(name, batch);
+                            IntPredicate isSettled = place -> failure == null
+                                    && !settled.getResults(place).hasError();
+                            Maps.filterKeys(batch.advisories, isSettled::test)
+                                    .values()
+                                    .forEach(Runnable::run);
                             batch.confirmations.forEach((place, replyTo) -> {
                                 // Some clients take any answer for a success.
-                                if (failure == null
-                                        && !settled.getResults(place).hasError()) {
+                                if (isSettled.test(place)) {
                                     replies.accept(Replies.of(replyTo, ""));
                                 }
                             });

@@ -58,6 +58,7 @@ final class ConsumerChecks {
                 consumer.number("num_replicas") > stream.number("num_replicas"),
                 10126,
                 "consumer config replica count exceeds parent stream");
+        badIf(consumer.samplePercent() < 0, 10095, "failed to parse consumer sampling configuration");
         long deliveries = consumer.number("max_deliver");
         badIf(
                 deliveries > 0 && deliveries < consumer.json().path("backoff").size(),

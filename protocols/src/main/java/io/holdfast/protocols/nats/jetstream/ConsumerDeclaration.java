@@ -2,6 +2,7 @@ package io.holdfast.protocols.nats.jetstream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.CharMatcher;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.util.Durations;
@@ -14,6 +15,7 @@ import io.holdfast.v1.StreamConsumerConfig;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The configuration of a consumer, as clients see it. Nobody may change the JSON.
@@ -43,6 +45,7 @@ record ConsumerDeclaration(ObjectNode json) {
                 "filter_subject",
                 "deliver_subject",
                 "deliver_group",
+                "sample_freq",
                 "opt_start_time");
         ApiJson.copy(
                 request,
@@ -59,7 +62,8 @@ record ConsumerDeclaration(ObjectNode json) {
                 "max_bytes",
                 "inactive_threshold");
         ApiJson.copy(request, json, JsonNode::isBoolean, "flow_control", "headers_only", "mem_storage");
-        ApiJson.copy(request, json, JsonNode::isArray, "backoff", "filter_subjects");
+        ApiJson.copy(request, json, JsonNode::isArray, "backoff");
+        ApiJson.copy(request, json, ApiJson::isTextList, "filter_subjects");
         ApiJson.copy(request, json, ApiJson::isTextMap, "metadata");
         json.put(
                         "deliver_policy",
@@ -89,8 +93,8 @@ record ConsumerDeclaration(ObjectNode json) {
         if (!declared.isPush()) {
             json.putIfAbsent("max_waiting", json.numberNode(WAITING_DEFAULT));
         }
-        if (!declared.isDurable()) {
-            json.putIfAbsent("inactive_threshold", json.numberNode(INACTIVE_NANOS_DEFAULT));
+        if (!declared.isDurable() && declared.number("inactive_threshold") <= 0) {
+            json.put("inactive_threshold", INACTIVE_NANOS_DEFAULT);
         }
         return declared;
     }
@@ -99,7 +103,7 @@ record ConsumerDeclaration(ObjectNode json) {
     static ConsumerDeclaration of(QueueGroup group) {
         StreamConsumerConfig consumer = group.getConfig().getStreamConsumer();
         try {
-            ObjectNode stored = ApiJson.parse(consumer.getJetstreamJsonBytes().toByteArray());
+            ObjectNode stored = ApiJson.parseStored(consumer.getJetstreamJsonBytes());
             String name = ApiJson.text(stored, "name");
             if (ApiJson.isName(name) && DeclaredNames.ofJetStream(name).equals(group.getName())) {
                 return complete(stored.put("deliver_subject", consumer.getDeliverSubject()), name, ApiJson.object());
@@ -152,6 +156,26 @@ record ConsumerDeclaration(ObjectNode json) {
 
     boolean isDurable() {
         return json.has("durable_name");
+    }
+
+    /**
+     * Whether it needs no queue group. nats-server does not replicate a consumer that is not durable, unless it asks for replicas, or its
+     * stream keeps messages for it. Acknowledgements and the turns of a deliver group need a queue group too.
+     */
+    boolean isReaderOf(StreamDeclaration stream) {
+        return !isDurable()
+                && number("num_replicas") <= 1
+                && stream.retention() == SettledRetention.SETTLED_RETENTION_KEEP
+                && !hasAcks()
+                && !json.has("deliver_group");
+    }
+
+    /** Negative if {@code sample_freq} is malformed. */
+    long samplePercent() {
+        return json.has("sample_freq")
+                ? Objects.requireNonNullElse(
+                        Longs.tryParse(CharMatcher.is('%').trimTrailingFrom(text("sample_freq"))), -1L)
+                : 0;
     }
 
     boolean isPush() {

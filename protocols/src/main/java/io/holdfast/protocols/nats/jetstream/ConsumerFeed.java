@@ -2,7 +2,6 @@ package io.holdfast.protocols.nats.jetstream;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.request.Errors;
@@ -30,15 +29,16 @@ final class ConsumerFeed {
     private final ClientInboxes inboxes;
     private final ConsumerName name;
     private final String topic;
-    private final String ackPrefix;
     private final Runnable onClosed;
 
     /** Cancels the take that is under way; null without one. */
     private @Nullable CompletableFuture<Void> take;
 
+    /** The messages of that take, until they are offered. The connection can lack the memory for them. */
+    private volatile List<Delivery> unsent = List.of();
+
     private @Nullable ScheduledFuture<?> timer;
     private boolean isInCall;
-    private long usedNanos = System.nanoTime();
     private boolean hasFailed;
     private boolean isClosed;
     private long lastNumber;
@@ -58,7 +58,8 @@ final class ConsumerFeed {
         this.demand = demand;
         this.onClosed = onClosed;
         topic = name.topic();
-        ackPrefix = ConsumerAcks.PREFIX + name.tokens() + ".";
+        lastNumber = source.progress().getDeliveries();
+        lastSequence = source.progress().getDeliveredUntil();
     }
 
     /** Call it when the demand, the subscriptions or the consumer have changed. */
@@ -75,6 +76,7 @@ final class ConsumerFeed {
         long dueNanos =
                 demand.tick(consumer, hasFailed || connection.output().hasManyAnswers() ? null : heartbeat, nowNanos);
         proceedWithin(Longs.constrainToRange(dueNanos, TICK_NANOS_MIN, TICK_NANOS_MAX));
+        source.keepAlive(consumer, isInCall);
         if (demand.isOver()) {
             interrupt();
             if (take == null) {
@@ -85,11 +87,6 @@ final class ConsumerFeed {
         Demand.Limits limits = take == null ? demand.begin(consumer, nowNanos) : null;
         if (limits != null) {
             take(consumer, limits);
-        }
-        long threshold = consumer.number("inactive_threshold");
-        if (!isInCall && threshold > 0 && nowNanos - usedNanos > threshold / 4) {
-            usedNanos = nowNanos;
-            source.keepAlive(connection.context());
         }
     }
 
@@ -129,7 +126,7 @@ final class ConsumerFeed {
                 .deliverResult(
                         context -> {
                             isInCall = true;
-                            return source.take(context.until(cancelled), asked);
+                            return source.take(context.until(cancelled), asked).thenApply(taken -> unsent = taken);
                         },
                         taken -> taken.stream()
                                 .mapToLong(Delivery::getSerializedSize)
@@ -138,7 +135,10 @@ final class ConsumerFeed {
                 .whenComplete((ok, failure) -> {
                     take = null;
                     isInCall = false;
-                    usedNanos = System.nanoTime();
+                    if (!unsent.isEmpty()) {
+                        source.sent(unsent, 0);
+                        unsent = List.of();
+                    }
                     hasFailed = false;
                     if (failure != null && !cancelled.isDone()) {
                         failed(Errors.refusal(failure));
@@ -150,6 +150,7 @@ final class ConsumerFeed {
 
     private void send(List<Delivery> taken, boolean isHeadersOnly, boolean wasInterrupted) {
         long nowNanos = System.nanoTime();
+        unsent = List.of();
         int sent = 0;
         while (!isClosed && sent < taken.size() && demand.offer(message(taken.get(sent), isHeadersOnly), nowNanos)) {
             lastNumber = taken.get(sent).getNumber();
@@ -160,7 +161,6 @@ final class ConsumerFeed {
         demand.end(taken.isEmpty() && !wasInterrupted, nowNanos);
     }
 
-    /** Only failures count as earlier deliveries: no client has seen a message that was released. */
     private LiveMessage message(Delivery delivery, boolean isHeadersOnly) {
         StoredRecord stored = delivery.getRecord();
         ByteString value = stored.getRecord().getValue();
@@ -168,11 +168,9 @@ final class ConsumerFeed {
         if (isHeadersOnly) {
             headers.add(Replies.header("Nats-Msg-Size", value.size()));
         }
-        String ack = ackPrefix + (delivery.getFailureCount() + 1) + "." + (stored.getOffset() + 1) + "."
-                + delivery.getNumber() + "." + Timestamps.toNanos(stored.getAppendTime()) + "." + delivery.getPending();
         return new LiveMessage(
                 Subject.parse(Replies.subject(stored, topic)),
-                Subject.parse(ack),
+                AckSubject.of(name, delivery).toSubject(stored.getAppendTime(), delivery.getPending()),
                 new LogRecord(0, null, isHeadersOnly ? null : value.toByteArray(), headers));
     }
 

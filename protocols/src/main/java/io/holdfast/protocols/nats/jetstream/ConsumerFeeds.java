@@ -1,7 +1,10 @@
 package io.holdfast.protocols.nats.jetstream;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.GatewayReader;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.subject.Subject;
@@ -14,44 +17,40 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Has a feed for each consumer from which one connection wants messages. On the event loop. */
 final class ConsumerFeeds {
     private static final int FEED_BYTES = 4 << 10;
-    private static final long EXPIRY_MS = 250;
 
     private final JetStream jetStream;
     private final CommandConnection connection;
     private final ClientInboxes inboxes;
-    private final OrderedConsumers ordered;
     private final ConsumerAcks acknowledgements;
     private final String member;
     private final Map<ConsumerName, ConsumerFeed> feeds = new HashMap<>();
-    private @Nullable ScheduledFuture<?> expiry;
+    private final Multiset<ConsumerName> declaring = HashMultiset.create();
     private boolean isClosed;
 
     ConsumerFeeds(
-            JetStream jetStream,
-            CommandConnection connection,
-            ClientInboxes inboxes,
-            OrderedConsumers ordered,
-            ConsumerAcks acknowledgements) {
+            JetStream jetStream, CommandConnection connection, ClientInboxes inboxes, ConsumerAcks acknowledgements) {
+
         this.jetStream = jetStream;
         this.connection = connection;
         this.inboxes = inboxes;
-        this.ordered = ordered;
         this.acknowledgements = acknowledgements;
         member = "nats-" + jetStream.catalog.nodeId() + "-"
                 + connection.socket().channel().id().asShortText();
     }
 
     private @Nullable ConsumerSource find(ConsumerName name) {
-        OrderedConsumer reader = ordered.find(name);
-        QueueGroup group = reader == null ? jetStream.findConsumer(connection.context(), name) : null;
-        return group == null ? reader : new GroupConsumer(jetStream, connection, acknowledgements, name, group, member);
+        GatewayReader reader = jetStream.findReader(connection.context(), name);
+        if (reader != null) {
+            return new ReaderConsumer(jetStream, reader);
+        }
+        QueueGroup group = jetStream.findConsumer(connection.context(), name);
+        return group == null ? null : new GroupConsumer(jetStream, connection, acknowledgements, name, group, member);
     }
 
     /** Completes when the pull waits or is refused. */
@@ -127,51 +126,41 @@ final class ConsumerFeeds {
         return feed;
     }
 
+    /** Pushes nothing until the answer is ready: clients count the pending messages in it to know where a list of keys ends. */
+    <T> CompletableFuture<T> whileDeclaring(ConsumerName name, CompletableFuture<T> answer) {
+        declaring.add(name);
+        return answer.whenCompleteAsync(
+                (ok, failure) -> {
+                    declaring.remove(name);
+                    declared(name);
+                },
+                connection.loop());
+    }
+
     /** The client has created, changed or deleted a consumer. */
     void declared(ConsumerName name) {
         ConsumerFeed feed = feeds.get(name);
-        if (feed != null && feed.source instanceof OrderedConsumer && feed.source != ordered.find(name)) {
-            feed.close(ConsumerFeed.DELETED);
-        } else if (feed != null) {
+        if (feed != null) {
             feed.interrupt();
         }
         pushIfWanted(name);
-        if (expiry == null) {
-            watchOrdered();
-        }
-    }
-
-    private void watchOrdered() {
-        expiry = isClosed || ordered.all().isEmpty()
-                ? null
-                : connection
-                        .socket()
-                        .channel()
-                        .eventLoop()
-                        .schedule(
-                                () -> {
-                                    ordered.all().stream()
-                                            .filter(one -> !feeds.containsKey(one.name) && one.isInactive())
-                                            .forEach(one -> ordered.remove(one.name));
-                                    watchOrdered();
-                                },
-                                EXPIRY_MS,
-                                TimeUnit.MILLISECONDS);
     }
 
     /** The client has subscribed to a subject, or the consumers that deliver to it may have changed. */
     void subscribed(String subject) {
         RequestContext context = connection.context();
-        jetStream.catalog.groupsDeliveringTo(context, subject).stream()
+        Stream.concat(
+                        jetStream.catalog.groupsDeliveringTo(context, subject).stream(),
+                        jetStream.readers.deliveringTo(context, subject).stream())
                 .map(group -> jetStream.nameOf(context, group))
                 .filter(Objects::nonNull)
                 .forEach(this::pushIfWanted);
-        ordered.all().stream()
-                .filter(one -> one.declaration().text("deliver_subject").equals(subject))
-                .forEach(one -> pushIfWanted(one.name));
     }
 
     private void pushIfWanted(ConsumerName name) {
+        if (declaring.contains(name)) {
+            return;
+        }
         Optional.ofNullable(feeds.get(name)).ifPresent(ConsumerFeed::proceed);
         ConsumerSource source = feeds.containsKey(name) ? null : find(name);
         ConsumerDeclaration consumer = source == null ? null : source.declaration();
@@ -197,6 +186,5 @@ final class ConsumerFeeds {
     void close() {
         isClosed = true;
         List.copyOf(feeds.values()).forEach(feed -> feed.close(null));
-        ordered.all().forEach(one -> ordered.remove(one.name));
     }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.util.FieldMaskUtil;
-import io.holdfast.node.gateway.TopicView;
+import io.holdfast.node.gateway.GatewayReader;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupRequest;
@@ -17,16 +17,13 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueGroup;
 import io.holdfast.v1.QueueGroupServiceGrpc;
-import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.UpdateQueueGroupRequest;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 /** Answers the requests about consumers, for one client. On its event loop. */
 final class ConsumerRequests {
@@ -34,17 +31,12 @@ final class ConsumerRequests {
             FieldMaskUtil.fromString("stream_consumer,subjects,lease,unlimited_failures,failures_max,in_flight_max");
 
     private final JetStream jetStream;
-    private final OrderedConsumers ordered;
     private final ConsumerFeeds feeds;
-    private final ClientInboxes inboxes;
     private final Executor loop;
 
-    ConsumerRequests(
-            JetStream jetStream, OrderedConsumers ordered, ConsumerFeeds feeds, ClientInboxes inboxes, Executor loop) {
+    ConsumerRequests(JetStream jetStream, ConsumerFeeds feeds, Executor loop) {
         this.jetStream = jetStream;
-        this.ordered = ordered;
         this.feeds = feeds;
-        this.inboxes = inboxes;
         this.loop = loop;
     }
 
@@ -56,7 +48,7 @@ final class ConsumerRequests {
                 10056,
                 "stream name in subject does not match request");
         ApiError.badIf(!config.isObject(), 10078, "consumer config required");
-        ApiJson.refuseIfSet(config, "sample_freq", "pause_until", "priority_groups", "priority_policy", "direct");
+        ApiJson.refuseIfSet(config, "pause_until", "priority_groups", "priority_policy", "direct");
         ApiError.badIf(
                 !filter.isEmpty() && !ApiJson.texts(config, "filter_subjects").isEmpty(),
                 10137,
@@ -67,7 +59,7 @@ final class ConsumerRequests {
                 "Consumer create request did not match filtered subject from create subject");
         ConsumerName name = new ConsumerName(named.stream(), chooseName(named.consumer(), config));
         String action = ApiJson.choice(request, "action", "", "create", "update");
-        return jetStream
+        CompletableFuture<ObjectNode> info = jetStream
                 .currentStream(context, name.stream())
                 .thenComposeAsync(
                         stream -> {
@@ -87,8 +79,8 @@ final class ConsumerRequests {
                                             : CompletableFuture.failedFuture(failure));
                         },
                         loop)
-                .thenComposeAsync(ok -> describe(context, name), loop)
-                .whenCompleteAsync((info, failure) -> feeds.declared(name), loop);
+                .thenComposeAsync(ok -> describe(context, name), loop);
+        return feeds.whileDeclaring(name, info);
     }
 
     private static String chooseName(String inSubject, JsonNode config) {
@@ -128,32 +120,29 @@ final class ConsumerRequests {
         }
 
         CompletableFuture<Void> run(String action) {
-            OrderedConsumer reader = ordered.find(name);
-            QueueGroup group = jetStream.findConsumer(context, name);
-            List<QueueGroup> others = jetStream.catalog.groups(context, name.topic()).stream()
-                    .filter(one -> !one.getName().equals(name.group()))
-                    .toList();
+            GatewayReader reader = jetStream.findReader(context, name);
+            QueueGroup group = reader == null ? jetStream.findConsumer(context, name) : reader.group();
             if (stream.isWorkQueue()) {
-                ConsumerChecks.checkWorkQueue(consumer, others);
-            }
-            if (reader != null) {
-                checkChange(reader.declaration(), action);
-                ordered.update(reader, consumer);
-                return CompletableFuture.completedFuture(null);
+                ConsumerChecks.checkWorkQueue(
+                        consumer,
+                        jetStream.catalog.groups(context, name.topic()).stream()
+                                .filter(one -> !one.getName().equals(name.group()))
+                                .toList());
             }
             if (group != null) {
                 checkChange(jetStream.declaration(group), action);
                 return jetStream.declaration(group).equals(consumer)
                         ? CompletableFuture.completedFuture(null)
-                        : update(group);
+                        : reader == null ? update(group) : update(reader, group);
             }
             ApiError.badIf(action.equals("update"), 10149, "consumer does not exist");
             long limit = stream.limit("max_consumers");
             ApiError.badIf(
-                    limit > 0 && others.size() + ordered.of(name.topic()).size() >= limit,
+                    limit > 0 && jetStream.consumers(context, name.topic()).size() >= limit,
                     10026,
                     "maximum consumers limit reached");
-            return start().thenComposeAsync(this::create, loop);
+            return start().thenComposeAsync(this::create, loop)
+                    .thenRun(() -> jetStream.advisories.consumer(name, Advisories.Change.CREATED));
         }
 
         private void checkChange(ConsumerDeclaration before, String action) {
@@ -173,15 +162,16 @@ final class ConsumerRequests {
         }
 
         private CompletableFuture<Void> create(ConsumerStart start) {
-            if (isOrdered()) {
-                TopicView topic = Optional.ofNullable(jetStream.catalog.find(context, name.topic()))
-                        .orElseThrow(ApiError::streamNotFound);
-                ordered.add(new OrderedConsumer(jetStream, name, topic.id(), consumer, start));
-                return CompletableFuture.completedFuture(null);
-            }
+
             QueueConfig.Builder config = settings(start.lastPerSubjectUntil());
-            if (!consumer.starts("all")) {
+            if (!consumer.starts("all") || start.offset() > 0) {
                 config.setStart(Start.newBuilder().setOffset(start.offset()));
+            }
+            if (consumer.isReaderOf(stream)) {
+                return jetStream
+                        .readers
+                        .create(context, name.topic(), name.group(), config.build())
+                        .thenRun(() -> {});
             }
             return jetStream
                     .call(
@@ -195,20 +185,15 @@ final class ConsumerRequests {
                     .thenRun(() -> {});
         }
 
-        /** Clients do not say so. They declare such a consumer for themselves, and another one if it is lost. Interest needs a group. */
-        private boolean isOrdered() {
-            return !consumer.isDurable()
-                    && !consumer.hasAcks()
-                    && stream.retention() == SettledRetention.SETTLED_RETENTION_KEEP
-                    && (consumer.isPush() ? isPushedToCreator() : consumer.flag("mem_storage"));
-        }
-
-        /** jnats lists the keys of a bucket without flow control. */
-        private boolean isPushedToCreator() {
-            boolean listsKeys = consumer.flag("headers_only") && consumer.starts("last_per_subject");
-            return inboxes.isSubscribed(consumer.deliverSubject(), "")
-                    ? consumer.flag("flow_control") || listsKeys
-                    : consumer.flag("flow_control") && consumer.flag("mem_storage");
+        /** A reader that becomes durable needs a group, which continues at its position. */
+        private CompletableFuture<Void> update(GatewayReader reader, QueueGroup before) {
+            long lastPerSubjectUntil = before.getConfig().getStreamConsumer().getLastPerSubjectUntil();
+            return consumer.isReaderOf(stream)
+                    ? reader.update(settings(lastPerSubjectUntil).build()).thenRun(() -> {})
+                    : reader.describe(context)
+                            .thenCompose(now -> create(new ConsumerStart(now.getDeliveredUntil(), lastPerSubjectUntil)))
+                            .thenCompose(ok -> reader.delete())
+                            .thenRun(() -> {});
         }
 
         private QueueConfig.Builder settings(long lastPerSubjectUntil) {
@@ -260,19 +245,17 @@ final class ConsumerRequests {
     }
 
     private CompletableFuture<ObjectNode> describe(RequestContext context, ConsumerName name) {
-        OrderedConsumer reader = ordered.find(name);
-        if (reader != null) {
-            return reader.describe(context).thenApplyAsync(counts -> info(name, reader.declaration(), counts), loop);
-        }
-        return jetStream
-                .call(
+        GatewayReader reader = jetStream.findReader(context, name);
+        CompletableFuture<DescribeStreamConsumerResponse> described = reader != null
+                ? reader.describe(context)
+                : jetStream.call(
                         context,
                         StreamServiceGrpc.getDescribeStreamConsumerMethod(),
                         DescribeStreamConsumerRequest.newBuilder()
                                 .setTopic(name.topic())
                                 .setName(name.group())
-                                .build())
-                .thenApplyAsync(counts -> info(name, ConsumerDeclaration.of(counts.getGroup()), counts), loop);
+                                .build());
+        return described.thenApplyAsync(counts -> info(name, ConsumerDeclaration.of(counts.getGroup()), counts), loop);
     }
 
     private ObjectNode info(ConsumerName name, ConsumerDeclaration consumer, DescribeStreamConsumerResponse counts) {
@@ -301,10 +284,8 @@ final class ConsumerRequests {
                 .currentStream(context, streamName)
                 .thenComposeAsync(
                         stream -> {
-                            List<String> names = Stream.concat(
-                                            jetStream.consumers(context, stream.topic()).stream()
-                                                    .map(jetStream::declaration),
-                                            ordered.of(stream.topic()).stream().map(OrderedConsumer::declaration))
+                            List<String> names = jetStream.consumers(context, stream.topic()).stream()
+                                    .map(jetStream::declaration)
                                     .map(ConsumerDeclaration::name)
                                     .sorted()
                                     .toList();
@@ -326,8 +307,9 @@ final class ConsumerRequests {
     }
 
     CompletableFuture<ObjectNode> delete(RequestContext context, ConsumerName name) {
-        CompletableFuture<?> deleted = ordered.remove(name)
-                ? CompletableFuture.completedFuture(null)
+        GatewayReader reader = jetStream.findReader(context, name);
+        CompletableFuture<?> deleted = reader != null
+                ? reader.delete()
                 : jetStream
                         .currentStream(context, name.stream())
                         .thenCompose(stream -> jetStream.findConsumer(context, name) == null
@@ -336,6 +318,7 @@ final class ConsumerRequests {
         return deleted.thenApplyAsync(
                 ok -> {
                     feeds.declared(name);
+                    jetStream.advisories.consumer(name, Advisories.Change.DELETED);
                     return ApiJson.object().put("success", true);
                 },
                 loop);

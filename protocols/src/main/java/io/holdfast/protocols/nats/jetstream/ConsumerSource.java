@@ -2,6 +2,7 @@ package io.holdfast.protocols.nats.jetstream;
 
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Delivery;
+import io.holdfast.v1.DescribeStreamConsumerResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,11 @@ interface ConsumerSource {
     /** Called after each take. The client has got the first messages, and does not get the others. */
     void sent(List<Delivery> taken, int count);
 
-    /** The client is still interested, although it takes nothing now. */
-    void keepAlive(RequestContext context);
+    /** The client is still interested. Called a few times per second. */
+    void keepAlive(ConsumerDeclaration consumer, boolean isInTake);
+
+    /** What was delivered so far, if that is known without a call. */
+    default DescribeStreamConsumerResponse progress() {
+        return DescribeStreamConsumerResponse.getDefaultInstance();
+    }
 }

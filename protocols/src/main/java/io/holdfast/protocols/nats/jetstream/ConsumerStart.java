@@ -12,9 +12,11 @@ record ConsumerStart(long offset, long lastPerSubjectUntil) {
             JetStream jetStream, RequestContext context, String topic, ConsumerDeclaration consumer) {
         FindRecordsRequest.Builder find =
                 FindRecordsRequest.newBuilder().setTopic(topic).setRecordsMax(0).setBytesMax(1);
-        long wanted = consumer.starts("by_start_sequence")
-                ? ApiJson.unsigned(consumer.json(), "opt_start_seq") - 1
-                : Long.MAX_VALUE;
+        long wanted = consumer.starts("all")
+                ? 0
+                : consumer.starts("by_start_sequence")
+                        ? ApiJson.unsigned(consumer.json(), "opt_start_seq") - 1
+                        : Long.MAX_VALUE;
         if (consumer.starts("last")) {
             find.setLast(true).addAllSubjects(consumer.filters());
         } else if (consumer.starts("by_start_time")) {

@@ -14,6 +14,7 @@ import io.holdfast.v1.Settlement;
 import io.holdfast.v1.StreamServiceGrpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer that is a queue group, of which the connection is a member. On the event loop. */
@@ -24,6 +25,7 @@ final class GroupConsumer implements ConsumerSource {
     private final ConsumerName name;
     private final PollRequest poll;
     private final boolean hasAcks;
+    private long usedNanos = System.nanoTime();
 
     GroupConsumer(
             JetStream jetStream,
@@ -68,6 +70,8 @@ final class GroupConsumer implements ConsumerSource {
 
     @Override
     public void sent(List<Delivery> taken, int count) {
+        usedNanos = System.nanoTime();
+        sample(taken.subList(0, count));
         for (int i = hasAcks ? count : 0; i < taken.size(); i++) {
             acknowledgements.add(
                     name,
@@ -79,10 +83,28 @@ final class GroupConsumer implements ConsumerSource {
         }
     }
 
+    private void sample(List<Delivery> sent) {
+        ConsumerDeclaration consumer = hasAcks && !sent.isEmpty() ? declaration() : null;
+        long percent = consumer == null ? 0 : consumer.samplePercent();
+        if (percent > 0) {
+            sent.stream()
+                    .filter(one -> ThreadLocalRandom.current().nextInt(100) < percent)
+                    .forEach(one -> jetStream.advisories.sample(AckSubject.of(name, one)));
+        }
+    }
+
     @Override
-    public void keepAlive(RequestContext context) {
+    public void keepAlive(ConsumerDeclaration consumer, boolean isInTake) {
+        long threshold = consumer.number("inactive_threshold");
+        if (isInTake) {
+            usedNanos = System.nanoTime();
+        }
+        if (threshold <= 0 || System.nanoTime() - usedNanos <= threshold / 4) {
+            return;
+        }
+        usedNanos = System.nanoTime();
         jetStream.call(
-                context,
+                connection.context(),
                 StreamServiceGrpc.getDescribeStreamConsumerMethod(),
                 DescribeStreamConsumerRequest.newBuilder()
                         .setTopic(poll.getTopic())

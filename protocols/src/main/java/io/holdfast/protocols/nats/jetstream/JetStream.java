@@ -5,6 +5,8 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayReader;
+import io.holdfast.node.gateway.GatewayReaders;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.DeclaredNames;
@@ -20,12 +22,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the clients of JetStream on one node share. Any thread. */
-public final class JetStream {
+public final class JetStream implements AutoCloseable {
     static final int FEATURE_LEVEL = 3;
-    private static final int CACHED_BYTES_MAX = 256 << 10;
+    private static final int CACHED_BYTES_MAX = 1 << 20;
 
     final GatewayContext gateway;
     final Catalog catalog;
+    final GatewayReaders readers;
+    final Advisories advisories;
+    private final Supplier<RequestContext> ownContexts;
     final AtomicLong requests = new AtomicLong();
     final AtomicLong errors = new AtomicLong();
 
@@ -38,9 +43,13 @@ public final class JetStream {
             .build()
             .asMap();
 
-    public JetStream(GatewayContext gateway) {
+    /** @param ownContexts of the node itself, which publishes the advisories */
+    public JetStream(GatewayContext gateway, GatewayReaders readers, Supplier<RequestContext> ownContexts) {
+        this.readers = readers;
+        this.ownContexts = ownContexts;
         this.gateway = gateway;
         catalog = gateway.catalog();
+        advisories = new Advisories(gateway, ownContexts);
     }
 
     /** Whether it is the subject of a request, an acknowledgement or flow control. Some of these have wildcards. */
@@ -55,9 +64,31 @@ public final class JetStream {
         return "holdfast-" + nodeId;
     }
 
-    /** Whether a consumer that is a queue group delivers to this subject. */
+    /** Whether a consumer delivers to this subject. */
     public boolean deliversTo(String subject) {
-        return catalog.deliverSubjects().contains(subject);
+        return catalog.deliverSubjects().contains(subject) || readers.deliversTo(subject);
+    }
+
+    /** Changes when a reader may have got a new deliver subject. */
+    public long readersVersion() {
+        return readers.pushVersion();
+    }
+
+    /** A message has had its last delivery. */
+    public void gaveUp(QueueGroup group, long offset, int deliveries) {
+        Optional.ofNullable(nameOf(ownContexts.get(), group))
+                .ifPresent(name -> advisories.maxDeliveries(name, offset + 1, deliveries));
+    }
+
+    /** A group or a reader has ended unused. */
+    public void expired(QueueGroup group) {
+        Optional.ofNullable(nameOf(ownContexts.get(), group))
+                .ifPresent(name -> advisories.consumer(name, Advisories.Change.DELETED));
+    }
+
+    @Override
+    public void close() {
+        advisories.close();
     }
 
     <Q, R> CompletableFuture<R> call(RequestContext context, MethodDescriptor<Q, R> method, Q request) {
@@ -103,8 +134,9 @@ public final class JetStream {
         return catalog.topics(context).filter(topic -> topic.config().hasStream() && ApiJson.isName(topic.name()));
     }
 
+    /** Groups and readers. */
     List<QueueGroup> consumers(RequestContext context, String topic) {
-        return catalog.groups(context, topic).stream()
+        return Stream.concat(catalog.groups(context, topic).stream(), readers.of(context, topic).stream())
                 .filter(JetStream::isConsumer)
                 .toList();
     }
@@ -113,6 +145,11 @@ public final class JetStream {
     QueueGroup findConsumer(RequestContext context, ConsumerName name) {
         QueueGroup group = catalog.findGroup(context, name.topic(), name.group());
         return group != null && isConsumer(group) ? group : null;
+    }
+
+    @Nullable
+    GatewayReader findReader(RequestContext context, ConsumerName name) {
+        return readers.find(context, name.topic(), name.group());
     }
 
     private static boolean isConsumer(QueueGroup group) {

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
-import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.request.RequestContext;
@@ -31,7 +30,6 @@ public final class JetStreamSession {
             "(INFO|[A-Z]+\\.(?:MSG\\.|DURABLE\\.|LEADER\\.|PEER\\.)?[A-Z]+)(?:\\.([^.]+)(?:\\.(([^.]+)(?:\\.(.+))?))?)?");
 
     private static final Splitter TOKENS = Splitter.on('.');
-    private static final int ACK_TOKENS = 9;
     private static final int FLOW_CONTROL_TOKENS = 5;
     private static final int REQUESTS_MAX = 256;
     private static final int REQUEST_BYTES = 1 << 10;
@@ -40,7 +38,6 @@ public final class JetStreamSession {
     private final CommandConnection connection;
     private final ClientInboxes inboxes;
     private final RouterSession router;
-    private final OrderedConsumers ordered;
     private final ConsumerAcks acknowledgements;
     private final ConsumerFeeds feeds;
     private final StreamPublisher publisher;
@@ -64,14 +61,13 @@ public final class JetStreamSession {
         this.connection = connection;
         this.inboxes = inboxes;
         this.router = router;
-        ordered = new OrderedConsumers(connection.socket());
         acknowledgements = new ConsumerAcks(jetStream, connection, this::answer);
-        feeds = new ConsumerFeeds(jetStream, connection, inboxes, ordered, acknowledgements);
+        feeds = new ConsumerFeeds(jetStream, connection, inboxes, acknowledgements);
         publisher = new StreamPublisher(jetStream, connection, router, this::answer);
-        streams = new StreamRequests(jetStream, ordered);
+        streams = new StreamRequests(jetStream);
         gets = new GetWindow(connection.loop());
         messages = new MessageRequests(jetStream, gets::found);
-        consumers = new ConsumerRequests(jetStream, ordered, feeds, inboxes, connection.loop());
+        consumers = new ConsumerRequests(jetStream, feeds, connection.loop());
     }
 
     /** @throws Refusal if the message is refused, and gets no answer */
@@ -88,22 +84,18 @@ public final class JetStreamSession {
             return;
         }
         List<String> tokens = TOKENS.splitToList(subject);
-        if (subject.startsWith(ConsumerAcks.PREFIX) && tokens.size() == ACK_TOKENS) {
-            acknowledge(
-                    new ConsumerName(tokens.get(2), tokens.get(3)),
-                    Longs.tryParse(tokens.get(5)),
-                    new String(body, UTF_8),
-                    replyTo);
+        if (subject.startsWith(ConsumerAcks.PREFIX) && tokens.size() == AckSubject.TOKENS) {
+            acknowledge(AckSubject.parse(tokens), new String(body, UTF_8), replyTo);
         } else if (tokens.size() == FLOW_CONTROL_TOKENS) {
             feeds.flowConfirmed(new ConsumerName(tokens.get(2), tokens.get(3)), subject);
         }
     }
 
-    private void acknowledge(ConsumerName name, @Nullable Long sequence, String body, @Nullable Subject replyTo) {
+    private void acknowledge(AckSubject delivery, String body, @Nullable Subject replyTo) {
+        ConsumerName name = delivery.name();
         boolean pulls = body.startsWith(ConsumerAcks.NEXT);
-        boolean isKnown = sequence != null
-                && sequence > 0
-                && acknowledgements.received(name, sequence, body, pulls ? null : replyTo);
+        boolean isKnown =
+                delivery.streamSequence() > 0 && acknowledgements.received(delivery, body, pulls ? null : replyTo);
         if (replyTo != null && pulls) {
             count(
                     feeds.pull(
@@ -112,7 +104,10 @@ public final class JetStreamSession {
                             body.substring(ConsumerAcks.NEXT.length()).trim()),
                     body.length());
         } else if (replyTo != null && !isKnown) {
-            answer(ordered.find(name) == null ? Replies.status(replyTo, "503") : Replies.of(replyTo, ""));
+            answer(
+                    jetStream.findReader(connection.context(), name) == null
+                            ? Replies.status(replyTo, "503")
+                            : Replies.of(replyTo, ""));
         }
     }
 

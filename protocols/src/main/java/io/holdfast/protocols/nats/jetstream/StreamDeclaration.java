@@ -58,6 +58,14 @@ record StreamDeclaration(ObjectNode json, String created) {
         ApiJson.copy(request, json, JsonNode::isBoolean, "no_ack", "discard_new_per_subject");
         ApiJson.copy(request, json, JsonNode::isIntegralNumber, "first_seq");
         ApiJson.copy(request, json, JsonNode::isObject, "placement");
+        if (json.has("placement")) {
+            ObjectNode placement = json.putObject("placement");
+            ApiJson.copy(request.path("placement"), placement, JsonNode::isTextual, "cluster");
+            ApiJson.copy(request.path("placement"), placement, ApiJson::isTextList, "tags");
+            if (placement.isEmpty()) {
+                json.remove("placement");
+            }
+        }
         ApiJson.copy(request, json, ApiJson::isTextMap, "metadata");
         ApiJson.copy(
                 request.path("consumer_limits"),
@@ -140,7 +148,7 @@ record StreamDeclaration(ObjectNode json, String created) {
         ObjectNode json;
         String created = "";
         try {
-            ObjectNode stored = ApiJson.parse(stream.getJetstreamJsonBytes().toByteArray());
+            ObjectNode stored = ApiJson.parseStored(stream.getJetstreamJsonBytes());
             json = complete(stored);
             created = ApiJson.text(stored, "created");
         } catch (ApiError notOfAClient) {

@@ -16,6 +16,7 @@ import io.holdfast.v1.DeleteTopicRequest;
 import io.holdfast.v1.DescribeStreamRequest;
 import io.holdfast.v1.DescribeStreamResponse;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.QueueGroup;
 import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -36,11 +37,9 @@ final class StreamRequests {
     private static final int MANY_REPLICAS = 5;
 
     private final JetStream jetStream;
-    private final OrderedConsumers ordered;
 
-    StreamRequests(JetStream jetStream, OrderedConsumers ordered) {
+    StreamRequests(JetStream jetStream) {
         this.jetStream = jetStream;
-        this.ordered = ordered;
     }
 
     CompletableFuture<ObjectNode> account(RequestContext context) {
@@ -81,7 +80,7 @@ final class StreamRequests {
     }
 
     private int consumerCount(RequestContext context, String topic) {
-        return jetStream.consumers(context, topic).size() + ordered.of(topic).size();
+        return jetStream.consumers(context, topic).size();
     }
 
     private static StreamDeclaration parse(String name, JsonNode request, String created) {
@@ -104,7 +103,10 @@ final class StreamRequests {
                 .build();
         return jetStream
                 .call(context, TopicServiceGrpc.getCreateTopicMethod(), create)
-                .thenApply(created -> true)
+                .thenApply(created -> {
+                    jetStream.advisories.stream(name, Advisories.Change.CREATED);
+                    return true;
+                })
                 .exceptionallyCompose(failure -> ApiError.is(failure, ErrorReason.ERROR_REASON_TOPIC_EXISTS)
                         ? jetStream.catalog.refreshed().thenApply(ok -> {
                             TopicView topic = jetStream.catalog.topic(context, stream.topic());
@@ -146,7 +148,10 @@ final class StreamRequests {
                                     .setUpdateMask(FieldMaskUtil.fromString("stream,subjects,dedup_window,replicas"))
                                     .build());
                 })
-                .thenCompose(updated -> describe(context, updated.getTopic().getName(), ApiJson.object()));
+                .thenCompose(updated -> {
+                    jetStream.advisories.stream(name, Advisories.Change.UPDATED);
+                    return describe(context, updated.getTopic().getName(), ApiJson.object());
+                });
     }
 
     CompletableFuture<ObjectNode> info(RequestContext context, String name, JsonNode request) {
@@ -252,10 +257,23 @@ final class StreamRequests {
     CompletableFuture<ObjectNode> delete(RequestContext context, String name) {
         return jetStream
                 .currentStream(context, name)
-                .thenCompose(stream -> jetStream.call(
-                        context,
-                        TopicServiceGrpc.getDeleteTopicMethod(),
-                        DeleteTopicRequest.newBuilder().setName(stream.topic()).build()))
+                .thenCompose(stream -> {
+                    List<QueueGroup> consumers = jetStream.consumers(context, stream.topic());
+                    return jetStream
+                            .call(
+                                    context,
+                                    TopicServiceGrpc.getDeleteTopicMethod(),
+                                    DeleteTopicRequest.newBuilder()
+                                            .setName(stream.topic())
+                                            .build())
+                            .thenRun(() -> {
+                                consumers.forEach(one -> jetStream.advisories.consumer(
+                                        new ConsumerName(
+                                                name, jetStream.declaration(one).name()),
+                                        Advisories.Change.DELETED));
+                                jetStream.advisories.stream(name, Advisories.Change.DELETED);
+                            });
+                })
                 .thenApply(ok -> ApiJson.object().put("success", true));
     }
 }
