@@ -13,6 +13,7 @@ import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.NodeProducerServiceGrpc;
 import io.holdfast.internal.v1.PublishEncodedRequest;
 import io.holdfast.internal.v1.PublishEncodedResponse;
@@ -66,6 +67,7 @@ public final class RecordPublisher {
     private final TransactionalBatches publisher;
     private final ProducerAccess producers;
     private final LargeMessageLimiter large;
+    private final ConnectionFence fence = new ConnectionFence();
 
     RecordPublisher(NodeContext node, AppendValidator appends, TransactionalBatches publisher) {
         this.node = node;
@@ -298,18 +300,21 @@ public final class RecordPublisher {
             return publish(context, batch.toRequest()).thenApply(PublishResponse::getResultsList);
         }
         GroupId group = group(header);
+        Supplier<List<ConnectionEpoch>> connections =
+                node.state().image().supports(FeatureLevel.FOURTH) ? batch.connections() : List::of;
         // Each attempt encodes, so that a batch that waits for a leader takes no further memory.
         Supplier<ByteBuffer> encoded = () -> encode(batch.records(), bytes, sequence(header), transaction(header));
         return node.forwarder()
                 .runBundled(
                         context,
                         group,
-                        () -> storeEncoded(context, group, header, encoded, batch.isScheduled()),
+                        () -> storeEncoded(context, group, header, encoded, batch.isScheduled(), connections.get()),
                         NodeProducerServiceGrpc.getPublishEncodedMethod(),
                         () -> PublishEncodedRequest.newBuilder()
                                 .setHeader(header)
                                 .setBatch(UnsafeByteOperations.unsafeWrap(encoded.get()))
                                 .setScheduled(batch.isScheduled())
+                                .addAllConnections(connections.get())
                                 .build())
                 .thenApply(PublishEncodedResponse::getResultsList);
     }
@@ -318,7 +323,12 @@ public final class RecordPublisher {
     CompletableFuture<PublishEncodedResponse> publishEncoded(RequestContext context, PublishEncodedRequest request) {
         PublishRequest header = request.getHeader();
         return storeEncoded(
-                context, group(header), header, request.getBatch()::asReadOnlyByteBuffer, request.getScheduled());
+                context,
+                group(header),
+                header,
+                request.getBatch()::asReadOnlyByteBuffer,
+                request.getScheduled(),
+                request.getConnectionsList());
     }
 
     private GroupId group(PublishRequest header) {
@@ -335,10 +345,14 @@ public final class RecordPublisher {
             GroupId group,
             PublishRequest header,
             Supplier<ByteBuffer> batch,
-            boolean scheduled) {
+            boolean scheduled,
+            List<ConnectionEpoch> connections) {
         appends.leader(group);
-        Terms terms = terms(context, header);
-        return store(context, transaction(header), group, batch.get(), scheduled, sequence(header), terms)
+        return fence.append(
+                        connections,
+                        terms(context, header),
+                        terms -> store(
+                                context, transaction(header), group, batch.get(), scheduled, sequence(header), terms))
                 .thenApply(stored -> PublishEncodedResponse.newBuilder()
                         .addAllResults(stored.getResultsList())
                         .build());

@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.ConnectionFence;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.NodeBatch;
 import io.holdfast.node.request.Errors;
@@ -204,10 +205,12 @@ public final class NodeBatchSender implements TopicWriter.Sender {
             return true;
         }
 
-        /** Records after the first refused one fail because of it. A partition looks for a repeated batch before it looks at its keys. */
+        /** Records after the first refused one fail because of it. A partition looks for a repeated batch before it looks at its keys and conditions. */
         List<PublishResult> lastResults(Throwable failure) {
             Refusal first = Errors.refusal(failure);
-            boolean isUnknown = isUncertain && first.reason() != ErrorReason.ERROR_REASON_KEYS_MOVED;
+            boolean isUnknown = isUncertain
+                    && first.reason() != ErrorReason.ERROR_REASON_KEYS_MOVED
+                    && !first.facts().containsKey(ConnectionFence.FENCED);
             PublishResult failed = failed(isUnknown ? first.withUnknownOutcome() : first);
             return results.stream().map(one -> one.hasError() ? failed : one).toList();
         }

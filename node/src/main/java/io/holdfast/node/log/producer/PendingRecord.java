@@ -1,9 +1,12 @@
 package io.holdfast.node.log.producer;
 
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Errors;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.subject.PlacingKey;
 import io.holdfast.subject.Subject;
+import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import java.util.function.Consumer;
@@ -17,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param scheduled the request's record if it has a due time, which a header alone does not give it
  * @param onResult called once, with the place or the error
  * @param isResultQuick whether {@code onResult} of a stored message neither blocks nor takes long, so that a thread of Raft may call it
+ * @param ticket null if the failure of an earlier message does not concern this one
  */
 record PendingRecord(
         @Nullable Subject subject,
         LogRecord record,
         @Nullable Record scheduled,
         Consumer<PublishResult> onResult,
-        boolean isResultQuick) {
+        boolean isResultQuick,
+        PublisherOrder.@Nullable Ticket ticket) {
     /** What chooses the partition. */
     byte[] key() {
         return PlacingKey.of(record.key(), subject);
@@ -31,6 +36,19 @@ record PendingRecord(
 
     int bytesInBatch() {
         return RecordBatchBuilder.sizeInBytesMax(record);
+    }
+
+    /** See {@link PublisherOrder.Ticket#interruption}. */
+    @Nullable
+    Refusal interruption() {
+        return ticket == null ? null : ticket.interruption();
+    }
+
+    void fail(ItemError error) {
+        if (ticket != null) {
+            ticket.refused(Errors.refusal(error));
+        }
+        onResult.accept(PublishResult.newBuilder().setError(error).build());
     }
 
     boolean isScheduled() {

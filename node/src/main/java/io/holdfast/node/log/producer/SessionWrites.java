@@ -62,7 +62,7 @@ public final class SessionWrites {
             LogRecord record,
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult) {
-        add(home, subject, record, scheduled, onResult, false);
+        add(home, subject, record, scheduled, onResult, false, null);
     }
 
     public void add(
@@ -71,7 +71,8 @@ public final class SessionWrites {
             LogRecord record,
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult,
-            boolean isResultQuick) {
+            boolean isResultQuick,
+            PublisherOrder.@Nullable Ticket ticket) {
         int size = size(record);
         producer.reserve(size, canWait);
         Round mine;
@@ -101,7 +102,8 @@ public final class SessionWrites {
                                             ? ThreadPools.untilStopped(producer.resources.executor())
                                             : Runnable::run);
                         },
-                        isResultQuick));
+                        isResultQuick,
+                        ticket));
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.holdfast.node.log.producer;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicKeys;
+import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
@@ -144,10 +146,31 @@ final class TopicWriter {
             }
         }
         fresh.forEach(this::start);
-        if (!batch.isEmpty()) {
+        if (batch.stream().anyMatch(message -> message.interruption() != null)) {
+            List<PendingRecord> taken = batch;
+            ThreadPools.tryExecute(resources.executor, () -> sendUninterrupted(line, row, taken, sinceNanos));
+        } else if (!batch.isEmpty()) {
             send(line, row, batch, sinceNanos);
         }
         return true;
+    }
+
+    /** Fails the messages that would overtake a refused one of their publisher. */
+    private void sendUninterrupted(PartitionWriteQueue line, TopicRow row, List<PendingRecord> batch, long sinceNanos) {
+        List<PendingRecord> others = new ArrayList<>();
+        for (PendingRecord message : batch) {
+            Refusal earlier = message.interruption();
+            if (earlier == null) {
+                others.add(message);
+            } else {
+                message.fail(Errors.item(earlier));
+            }
+        }
+        if (others.isEmpty()) {
+            next(line, sinceNanos);
+        } else {
+            send(line, row, others, sinceNanos);
+        }
     }
 
     private boolean hasSameKeys(TopicRow other) {
@@ -199,7 +222,7 @@ final class TopicWriter {
         // The result comes on an event loop or on the thread that applies entries, which must not deliver messages.
         resources
                 .sender
-                .send(new NodeBatch(request.build(), records, scheduled))
+                .send(new NodeBatch(request.build(), records, scheduled, () -> connections(batch)))
                 .thenAccept(results -> {
                     if (areQuick(batch, results)) {
                         for (int i = 0; i < batch.size(); i++) {
@@ -210,6 +233,15 @@ final class TopicWriter {
                         resources.executor.execute(() -> answered(line, row, batch, results, sinceNanos));
                     }
                 });
+    }
+
+    private static List<ConnectionEpoch> connections(List<PendingRecord> batch) {
+        return batch.stream()
+                .map(PendingRecord::ticket)
+                .filter(Objects::nonNull)
+                .map(PublisherOrder.Ticket::connection)
+                .distinct()
+                .toList();
     }
 
     private static boolean areQuick(List<PendingRecord> batch, List<PublishResult> results) {
@@ -300,7 +332,6 @@ final class TopicWriter {
     }
 
     private static void fail(List<PendingRecord> messages, ItemError error) {
-        PublishResult result = PublishResult.newBuilder().setError(error).build();
-        messages.forEach(message -> message.onResult().accept(result));
+        messages.forEach(message -> message.fail(error));
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.log.producer.PublisherOrder;
 import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveMessage.Origin;
@@ -75,7 +76,7 @@ public final class DurableMessages {
      *
      * @param topic from {@link FallbackTopic#topicOf}
      */
-    public CompletableFuture<Void> store(LiveMessage message, TopicRow topic) {
+    public CompletableFuture<Void> store(LiveMessage message, TopicRow topic, PublisherOrder.Ticket ticket) {
         Subject subject = message.subject();
         LogRecord record = RecordSubjects.with(message.record(), subject, message.replyTo());
         LiveMessage live =
@@ -87,6 +88,7 @@ public final class DurableMessages {
                         topic,
                         record,
                         router.queues().route(live),
+                        ticket,
                         result -> router.bus.publish(placed(live, topic, result), sender)));
         writes.await(stored);
         pauses.forMemory(writes.room());

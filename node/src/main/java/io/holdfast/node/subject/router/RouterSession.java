@@ -93,7 +93,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
             if (!stores.isReady(proof) || !destinations.areCurrent()) {
                 storeWhenSure(live, proof);
             } else if (routed != null) {
-                report(subject, stores.toAll(live, home, stored, routed, result -> {}));
+                report(subject, stores.toAll(live, home, stored, routed, null, result -> {}));
             } else if (home != null) {
                 storeInHome(home, subject, stored);
             }
@@ -146,6 +146,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
                     home,
                     RecordSubjects.with(live.record(), subject, live.replyTo()),
                     router.queues().route(live),
+                    null,
                     result -> {});
         };
         report(subject, writes.hold(live.record(), () -> stores.inOrder(sure, store)));

@@ -2,6 +2,7 @@ package io.holdfast.node.subject.router;
 
 import com.google.common.base.Suppliers;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.producer.PublisherOrder;
 import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -59,6 +60,7 @@ final class SessionStores {
             @Nullable TopicRow topic,
             LogRecord stored,
             @Nullable Routed routed,
+            PublisherOrder.@Nullable Ticket ticket,
             Consumer<PublishResult> inTopic) {
         if (topic == null) {
             return routed == null ? DONE : toQueues(routed);
@@ -70,7 +72,7 @@ final class SessionStores {
             }
             inTopic.accept(known);
         });
-        writes.add(topic, message.subject(), stored, null, result::complete);
+        writes.add(topic, message.subject(), stored, null, result::complete, false, ticket);
         if (routed == null) {
             return done;
         }

@@ -61,7 +61,7 @@ public final class TopicSender implements PausableSender {
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult,
             boolean isResultQuick) {
-        writes.add(topic, subject, record, scheduled, onResult, isResultQuick);
+        writes.add(topic, subject, record, scheduled, onResult, isResultQuick, null);
         pauses.forMemory(writes.room());
     }
 

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.log.ConnectionFence;
 import io.holdfast.node.log.producer.FakeHomeLog.Call;
 import io.holdfast.node.subject.router.SteppedTime;
 import io.holdfast.record.LogRecord;
@@ -28,6 +30,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TopicWriterTest {
@@ -58,12 +61,17 @@ class TopicWriterTest {
     }
 
     private void add(String subject, String value) {
+        add(subject, value, null);
+    }
+
+    private void add(String subject, String value, PublisherOrder.@Nullable Ticket ticket) {
         writer.add(new PendingRecord(
                 Subject.parse(subject),
                 new LogRecord(1, null, value.getBytes(UTF_8)),
                 null,
                 result -> assertThat(results.put(value, result)).isNull(),
-                areResultsQuick));
+                areResultsQuick,
+                ticket));
     }
 
     private Call onlyCall() {
@@ -152,6 +160,36 @@ class TopicWriterTest {
         }
 
         assertThat(onlyCall().request().getRecordsCount()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldStoreNoMessageAfterOneThatItsPublisherSendsAgain() {
+        PublisherOrder repeating = new PublisherOrder(ConnectionEpoch::getDefaultInstance, why -> true);
+        PublisherOrder dropping = new PublisherOrder(ConnectionEpoch::getDefaultInstance, why -> false);
+        List.of("1", "bad 2", "3").forEach(value -> add("orders.a", value, repeating.next()));
+        List.of("bad 4", "5").forEach(value -> add("orders.a", value, dropping.next()));
+
+        log.answerAll(time);
+        add("orders.a", "6", repeating.next());
+        log.answerAll(time);
+
+        assertThat(log.values()).containsExactly("1", "5");
+        assertThat(List.of("3", "6")).allMatch(value -> results.get(value).hasError());
+    }
+
+    @Test
+    void shouldStoreTheOtherMessagesOfAnUnansweredBatchWithAFencedConnection() {
+        Refusal fenced = Refusal.of(
+                ErrorReason.ERROR_REASON_EXPECTED_OFFSET_MISMATCH, "fenced", Map.of(ConnectionFence.FENCED, "true"));
+        add("orders.a", "late");
+        add("orders.a", "other");
+
+        for (Refusal answer : List.of(FakeHomeLog.NO_ANSWER, fenced, fenced)) {
+            onlyCall().answer().completeExceptionally(answer);
+        }
+        log.answerAll(time);
+
+        assertThat(log.values()).containsExactly("other");
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.holdfast.protocols.mqtt.session.publish;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.producer.PublisherOrder;
+import io.holdfast.node.log.producer.PublisherOrder.Ticket;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.DurableMessages;
@@ -17,6 +19,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +50,9 @@ public final class SessionPublisher {
         this.kept = session.kept();
         this.listener = listener;
         this.queue = new PublishQueue(
-                listener.thread(), new SubjectOrder(owned.earlierWills(), kept::delivered), repeatsRefused);
+                listener.thread(),
+                new SubjectOrder(owned.earlierWills(), kept::delivered),
+                new PublisherOrder(owned::connection, why -> repeatsRefused || !FinalRefusals.isFinal(why)));
         this.clientId = owned.clientId();
         this.epoch = owned.epoch();
     }
@@ -64,7 +69,7 @@ public final class SessionPublisher {
         int bytes = kept.check(subject, stored);
         CompletableFuture<Void> retained = publication.retain() ? publishing.retain(subject, stored, nextTurn()) : DONE;
         CompletableFuture<Void> delivered = queue.add(
-                        subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), () -> {
+                        subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), ticket -> {
                             publishNow(publication);
                             return retained;
                         })
@@ -93,7 +98,7 @@ public final class SessionPublisher {
         try {
             int bytes = admit(message.subject(), stored);
             CompletableFuture<TopicRow> topic = publishing.topicOf(message.subject());
-            return add(publication, stored, bytes, topic, () -> kept.store(message, topic.join()));
+            return add(publication, stored, bytes, topic, ticket -> kept.store(message, topic.join(), ticket));
         } catch (Refusal refusal) {
             return await(publication, CompletableFuture.failedFuture(refusal));
         }
@@ -113,7 +118,7 @@ public final class SessionPublisher {
         LogRecord stored = PublishHeaders.toStored(publication, clientId);
         try {
             int bytes = admit(publication.message().subject(), stored);
-            return add(publication, stored, bytes, DONE, () -> kept.hold(stored, receive));
+            return add(publication, stored, bytes, DONE, ticket -> kept.hold(stored, receive));
         } catch (Refusal refusal) {
             return await(publication, CompletableFuture.failedFuture(refusal));
         }
@@ -121,7 +126,7 @@ public final class SessionPublisher {
 
     /** Later messages do not overtake one that needs no step: it is refused, or a duplicate whose first copy may still wait. */
     public CompletableFuture<Void> await(Publication publication, CompletableFuture<Void> result) {
-        return queue.add(publication.message().subject(), publication.qos(), 0, DONE, () -> result);
+        return queue.add(publication.message().subject(), publication.qos(), 0, DONE, ticket -> result);
     }
 
     private int admit(Subject subject, LogRecord stored) {
@@ -136,7 +141,7 @@ public final class SessionPublisher {
             LogRecord stored,
             int bytes,
             CompletableFuture<?> ready,
-            Supplier<CompletableFuture<Void>> step) {
+            Function<Ticket, CompletableFuture<Void>> step) {
         Subject subject = publication.message().subject();
         if (!publication.retain()) {
             return queue.add(subject, publication.qos(), bytes, ready, step);

@@ -3,6 +3,7 @@ package io.holdfast.protocols.mqtt.session.store;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.internal.v1.AwaitedMessage;
+import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.SessionAnswer;
 import io.holdfast.internal.v1.SessionClose;
@@ -13,6 +14,7 @@ import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.SessionSave;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.WaitingWill;
+import io.holdfast.node.log.ConnectionFence;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.Publication;
@@ -45,6 +47,7 @@ public final class OwnedSession {
     private final ShardLink link;
     private final String clientId;
     private final long epoch;
+    private final ConnectionEpoch connection;
     private final boolean isResumed;
     private final boolean isPersistent;
     private final SessionRow row;
@@ -75,6 +78,10 @@ public final class OwnedSession {
         this.onLost = onLost;
         clientId = claim.getClientId();
         epoch = answer.getEpoch();
+        connection = ConnectionEpoch.newBuilder()
+                .setClient(ConnectionFence.client(clientId))
+                .setEpoch(epoch)
+                .build();
         earlierWills = wills.stream()
                 .filter(will -> will.getClientId().equals(claim.getClientId()))
                 .toList();
@@ -91,6 +98,11 @@ public final class OwnedSession {
     /** Higher than that of every earlier connection with this client id. */
     public long epoch() {
         return epoch;
+    }
+
+    /** For the {@link ConnectionFence}. */
+    public ConnectionEpoch connection() {
+        return link.find(epoch) == null ? connection.toBuilder().setLost(true).build() : connection;
     }
 
     /** Whether an earlier connection has begun the session. */
