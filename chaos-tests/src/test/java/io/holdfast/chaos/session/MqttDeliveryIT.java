@@ -452,6 +452,70 @@ class MqttDeliveryIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSendOnceWhatIsRetainedDuringAnUnfinishedScan(boolean hasHome) throws IOException {
+        String name = "valves-" + hasHome;
+        List<String> commands = List.of(name + "/c=close", name + "/c=open");
+        try (Device publisher = connect(3, name + "-publisher", KEPT, 10)) {
+            publisher.publish(2, true, List.of(name + "/a=old", name + "/b=old"));
+            try (Device first = connect(1, name, KEPT, 1)) {
+                first.subscribe(name + "/+", 2);
+                first.next();
+            }
+            if (hasHome) {
+                createHome(name, 2, 1, name + ".>");
+            }
+            publisher.publish(2, true, commands);
+            publisher.publish(2, name + "/c=last");
+        }
+
+        try (Device second = resume(2, name, 1)) {
+            assertThat(second.take(5))
+                    .containsExactly(
+                            name + "/a=old", name + "/b=old", name + "/c=close", name + "/c=open", name + "/c=last");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotRepeatARetainedDeliveryWithTheMessageThatHasReplacedIt(int inFlight) throws IOException {
+        String name = "replaced-" + inFlight;
+        Received old;
+        try (Device publisher = connect(3, name + "-publisher", KEPT, 10);
+                Device first = connect(1, name, KEPT, inFlight)) {
+            publisher.publish(2, true, List.of(name + "=old"));
+            first.subscribe(name, 2);
+            old = first.next();
+            publisher.publish(2, true, List.of(name + "=new"));
+            publisher.publish(2, name + "=last");
+            if (inFlight == 2) {
+                first.next();
+            }
+        }
+
+        try (Device second = resume(2, name, 10)) {
+            assertThat(second.awaitRelease()).isEqualTo(old.packetId());
+            assertThat(second.take(2)).containsExactly(name + "=new", name + "=last");
+        }
+    }
+
+    @Test
+    void shouldGiveARepeatedSubscriptionOnlyTheRetainedMessagesThatDoNotWaitForIt() throws IOException {
+        try (Device publisher = connect(3, "twice-publisher", KEPT, 10);
+                Device subscriber = connect(1, "twice", KEPT, 1)) {
+            subscriber.subscribe("twice/+", 2);
+            publisher.publish(2, true, List.of("twice/a=sent", "twice/b=waiting"));
+            Received sent = subscriber.next();
+
+            subscriber.subscribe("twice/+", 2);
+            subscriber.acknowledge(sent);
+            publisher.publish(2, "twice/b=last");
+
+            assertThat(subscriber.take(3)).containsExactly("twice/a=sent", "twice/b=waiting", "twice/b=last");
+        }
+    }
+
     @Test
     void shouldShareMessagesAndKeepThemForAnAbsentMember() throws IOException {
         String share = "$share/workers/jobs/#";

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.mqtt.retained;
 
-import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -11,6 +10,7 @@ import io.holdfast.internal.v1.RetainResult;
 import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.internal.v1.RetainedRow;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.log.ConnectionFence;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.metadata.SystemTopics;
@@ -21,7 +21,6 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -101,10 +100,12 @@ public final class RetainedMessages {
     /**
      * Completes after the live copies of these messages have arrived. A subscriber must not get them earlier. The result lacks the messages
      * that their topics have refused. Never fails.
+     *
+     * @param isExactlyOnce whether to wait through a failover. A message that is stored after the wait also comes from its log
      */
-    public CompletableFuture<Page> delivered(Page page) {
+    public CompletableFuture<Page> delivered(Page page, boolean isExactlyOnce) {
         return undelivered
-                .await(page.messages())
+                .await(page.messages(), isExactlyOnce)
                 .thenApply(withdrawn -> new Page(
                         page.messages().stream()
                                 .filter(one -> !withdrawn.contains(one.writer()))
@@ -148,9 +149,7 @@ public final class RetainedMessages {
     }
 
     private static RetainWriter.Builder writer(Turn turn) {
-        long client = Hashing.sha256()
-                .hashString(turn.clientId, StandardCharsets.UTF_8)
-                .asLong();
+        long client = ConnectionFence.client(turn.clientId);
         return RetainWriter.newBuilder().setClient(client).setEpoch(turn.epoch).setSequence(turn.sequence);
     }
 

@@ -63,7 +63,8 @@ final class UndeliveredMessages {
     }
 
     /** Completes when all nodes that answer in time have delivered these messages, with those that were withdrawn instead. Never fails. */
-    CompletableFuture<Set<RetainWriter>> await(List<RetainedMessages.Retained> messages) {
+    CompletableFuture<Set<RetainWriter>> await(List<RetainedMessages.Retained> messages, boolean isExactlyOnce) {
+        Duration patience = isExactlyOnce ? Duration.ofMillis(RECENT_MS) : PATIENCE;
         long sinceMs = WallClock.millis() - RECENT_MS;
         AwaitDeliveryRequest.Builder recent = AwaitDeliveryRequest.newBuilder();
         messages.stream()
@@ -76,17 +77,17 @@ final class UndeliveredMessages {
         Set<RetainWriter> found = ConcurrentHashMap.newKeySet();
         return CompletableFuture.allOf(node.state().image().nodes().keySet().stream()
                         .filter(id -> !node.state().isDown(id))
-                        .map(id -> DONE.thenCompose(ok -> GrpcFutures.outsideRequest(() -> ask(id, request)))
+                        .map(id -> DONE.thenCompose(ok -> GrpcFutures.outsideRequest(() -> ask(id, request, patience)))
                                 .thenAccept(answer -> found.addAll(answer.getWithdrawnList())))
                         .toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, PATIENCE.toNanos(), TimeUnit.NANOSECONDS)
+                .completeOnTimeout(null, patience.toNanos(), TimeUnit.NANOSECONDS)
                 .handle((ok, unreachable) -> Set.copyOf(found));
     }
 
-    private CompletableFuture<AwaitDeliveryResponse> ask(int id, AwaitDeliveryRequest request) {
+    private CompletableFuture<AwaitDeliveryResponse> ask(int id, AwaitDeliveryRequest request, Duration patience) {
         return node.forwarder()
                 .runOn(
-                        node.ownRequest().withDeadline(PATIENCE),
+                        node.ownRequest().withDeadline(patience),
                         id,
                         () -> awaitHere(request),
                         other -> RetainedNodeServiceGrpc.newFutureStub(other).awaitDelivery(request));

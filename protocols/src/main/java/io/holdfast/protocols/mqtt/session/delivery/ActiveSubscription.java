@@ -2,7 +2,6 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import com.google.common.collect.Maps;
 import io.holdfast.internal.v1.StoredSubscription;
-import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.node.subject.router.RouterSubscription;
 import io.holdfast.protocols.mqtt.session.client.ClientSubscription;
 import io.holdfast.protocols.mqtt.session.client.Qos;
@@ -129,9 +128,10 @@ final class ActiveSubscription {
         return !hides(subject) && filters.stream().anyMatch(filter -> filter.matches(subject));
     }
 
-    /** Whether the record is older than the subscription. */
-    boolean beginsAfter(RecordLocation place) {
-        return SessionOffsets.isBefore(place, starts);
+    /** Whether it gets a record that matches its filters. */
+    boolean takes(LoggedMessage logged, SessionConnection client) {
+        return !SessionOffsets.isBefore(logged.place(), starts)
+                && !(options.noLocal() && client.hasPublished(logged.message()));
     }
 
     /** Forgets the starts that the session has reached. */

@@ -79,6 +79,15 @@ final class InFlightPackets implements HeldRecords {
         return toRepeat.isEmpty() ? null : toRepeat.iterator().next();
     }
 
+    /** The records of earlier connections that this one has not got yet. */
+    List<OutgoingMessage.InLog> recordsToRepeat() {
+        return toRepeat.stream()
+                .map(packet -> packet.origin)
+                .filter(OutgoingMessage.InLog.class::isInstance)
+                .map(OutgoingMessage.InLog.class::cast)
+                .toList();
+    }
+
     /** Returns false if the client has answered the packet meanwhile, so that it needs no repetition. */
     boolean repeats(Packet unacked) {
         return toRepeat.remove(unacked);

@@ -22,6 +22,8 @@ final class LiveSender {
 
     private static final int SHARED_FILTER_BYTES = 6 << 10;
 
+    final LiveEnds ends = new LiveEnds();
+
     private final SessionConnection client;
     private final SubscriptionTable table;
     private final Predicate<LiveMessage> comesFromLog;
@@ -87,6 +89,7 @@ final class LiveSender {
             if (!subscribed.isActive || subscribed.hides(message.subject())) {
                 return false;
             }
+            ends.arrived(message.place());
             SubscriptionMatch match = match(message, sender);
             if (match == null) {
                 return false;
@@ -109,7 +112,6 @@ final class LiveSender {
             RecordLocation place = message.place();
             if (place != null && !subscribed.isShared()) {
                 order.expect(message.subject(), place);
-                retained.stored(message, place);
             }
         }
 

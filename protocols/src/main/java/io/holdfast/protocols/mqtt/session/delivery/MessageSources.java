@@ -5,11 +5,14 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.protocols.mqtt.session.delivery.InFlightPackets.Packet;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.Action;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the next stored message for an MQTT session, and applies its subscriptions to it. Only on the thread of the session. */
@@ -34,20 +37,35 @@ final class MessageSources {
         this.table = table;
         readAhead =
                 new SessionReadAhead(resources.readAhead(), client.listener().connection(), client.thread());
+        log = new SessionLog(resources, client, readAhead, hasMessages);
         retained = new RetainedScans(
                 resources.retained().of(readAhead),
+                (messages, subscriptions, inFlight) ->
+                        new LogCopies(resources, client, log, unread(inFlight)).search(messages, subscriptions),
                 readAhead,
                 client.thread(),
                 resources.logs().timer(),
                 hasMessages);
-        log = new SessionLog(resources, client, readAhead, hasMessages);
         shared = new SharedInbox(receiveMax, hasMessages);
+    }
+
+    /** The positions in the logs, moved back to these records. */
+    private Map<Long, List<Long>> unread(List<OutgoingMessage.InLog> inFlight) {
+        Map<Long, List<Long>> offsets = log.positions();
+        for (OutgoingMessage.InLog at : inFlight) {
+            offsets.computeIfPresent(
+                    at.topicId(),
+                    (id, next) -> IntStream.range(0, next.size())
+                            .mapToObj(p -> Math.min(next.get(p), p == at.partition() ? at.offset() : Long.MAX_VALUE))
+                            .toList());
+        }
+        return offsets;
     }
 
     /** Retained messages come first, so that none follows a newer message of its subject. */
     @Nullable
     OutgoingMessage poll() {
-        OutgoingMessage next = retained.poll(place -> !log.passed().test(place));
+        OutgoingMessage next = retained.poll();
         if (next != null) {
             return next;
         }
@@ -74,10 +92,8 @@ final class MessageSources {
 
     /** Null if the message is not for the session, or has come live. */
     private @Nullable SubscriptionMatch match(LoggedMessage logged) {
-        List<ActiveSubscription> all = table.matching(
-                logged.message().subject(),
-                (one, filter) -> !one.beginsAfter(logged.place())
-                        && !(one.options.noLocal() && client.hasPublished(logged.message())));
+        List<ActiveSubscription> all =
+                table.matching(logged.message().subject(), (one, filter) -> one.takes(logged, client));
         SubscriptionMatch match = SubscriptionMatch.of(all);
         if (match == null || all.stream().noneMatch(ActiveSubscription::readsLogs)) {
             return null;
@@ -90,7 +106,7 @@ final class MessageSources {
     }
 
     /** See {@link QosSender.Session#find}. A delivery that has begun outlives its subscription, but not the permission. */
-    CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked) {
+    CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked, List<OutgoingMessage.InLog> later) {
         CompletableFuture<SessionReadAhead.Page<Optional<LiveMessage>>> found;
         if (unacked.origin instanceof OutgoingMessage.InLog at) {
             found = readAhead.read(
@@ -101,7 +117,8 @@ final class MessageSources {
                     message -> message.stream().toList(),
                     (message, held) -> held.stream().findFirst());
         } else {
-            found = retained.find(((OutgoingMessage.IsRetained) unacked.origin).subject());
+            Subject subject = ((OutgoingMessage.IsRetained) unacked.origin).subject();
+            found = retained.find(subject, table.matching(subject, (one, filter) -> true), later);
         }
         return found.thenApplyAsync(
                 page -> {

@@ -13,6 +13,7 @@ record QosSenderSession(
         DeliveryContext resources,
         SessionConnection client,
         MessageSources sources,
+        InFlightPackets inFlight,
         ProgressWriter progressWriter,
         Supplier<LiveReleases> releases)
         implements QosSender.Session {
@@ -23,7 +24,7 @@ record QosSenderSession(
 
     @Override
     public CompletableFuture<Optional<OutgoingMessage>> find(Packet unacked) {
-        return sources.find(unacked);
+        return sources.find(unacked, inFlight.recordsToRepeat());
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
 import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
+import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +41,7 @@ final class RetainedScans {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Source retained;
+    private final Copies copies;
     private final SessionReadAhead readAhead;
     private final Executor thread;
     private final Timer timer;
@@ -51,9 +52,6 @@ final class RetainedScans {
 
     /** Subjects of which the client gets newer messages, each with the number of the newest scan at that time. */
     private final Map<Subject, Long> newer = new ConcurrentHashMap<>(0);
-
-    /** The last retained message of each subject that was stored during the scans. */
-    private final Map<Subject, RecordLocation> logged = new ConcurrentHashMap<>(0);
 
     /** The number of the newest scan; 0 while there is none. */
     private volatile long newest;
@@ -75,11 +73,22 @@ final class RetainedScans {
     private boolean isReading;
     private boolean isStopped;
 
-    /** See {@link RetainedMessages#read}. */
+    /** See {@link RetainedMessages#read} and {@link RetainedMessages#delivered}. */
     interface Source {
         CompletableFuture<SessionReadAhead.Page<RetainedMessages.Page>> read(
-                List<SubjectFilter> filters, @Nullable Subject after, int messagesMax);
+                List<SubjectFilter> filters, @Nullable Subject after, int messagesMax, boolean isExactlyOnce);
     }
+
+    /** See {@link LogCopies#search}. */
+    interface Copies {
+        CompletableFuture<BiPredicate<Subject, ActiveSubscription>> search(
+                List<RetainedMessages.Retained> messages,
+                List<ActiveSubscription> subscriptions,
+                List<OutgoingMessage.InLog> inFlight);
+    }
+
+    private record Read(
+            RetainedMessages.Page page, PageMemory memory, BiPredicate<Subject, ActiveSubscription> comesFromLog) {}
 
     private static final class Scan {
         final ActiveSubscription subscribed;
@@ -105,8 +114,15 @@ final class RetainedScans {
         }
     }
 
-    RetainedScans(Source retained, SessionReadAhead readAhead, Executor thread, Timer timer, Runnable hasMessages) {
+    RetainedScans(
+            Source retained,
+            Copies copies,
+            SessionReadAhead readAhead,
+            Executor thread,
+            Timer timer,
+            Runnable hasMessages) {
         this.retained = retained;
+        this.copies = copies;
         this.readAhead = readAhead;
         this.thread = thread;
         this.timer = timer;
@@ -161,7 +177,6 @@ final class RetainedScans {
         if (scans.isEmpty()) {
             newest = 0;
             newer.clear();
-            logged.clear();
         }
     }
 
@@ -184,13 +199,6 @@ final class RetainedScans {
         }
     }
 
-    /** As {@link #sent}, for a message that the client may get from the log. Any thread. */
-    void stored(LiveMessage message, RecordLocation place) {
-        if (newest != 0 && PublishHeaders.isRetained(message.record()) && logged.size() < NEWER_MAX) {
-            logged.put(message.subject(), place);
-        }
-    }
-
     /** The present scans leave the subject out. Returns false if they have too many of those. Any thread. */
     boolean skip(Subject subject) {
         if (newer.size() >= NEWER_MAX) {
@@ -208,13 +216,13 @@ final class RetainedScans {
 
     /** Null if there is none now; unless it is empty, {@code hasMessages} runs when there may be. */
     @Nullable
-    OutgoingMessage poll(Predicate<RecordLocation> isUnread) {
+    OutgoingMessage poll() {
         for (Scan scan = first(); scan != null; scan = first()) {
             RetainedMessages.Retained next = scan.page.poll();
             if (next != null) {
                 scan.after = next.subject();
                 passed(1);
-                if (!isReplaced(scan, next.subject(), isUnread)) {
+                if (newer.getOrDefault(next.subject(), 0L) < scan.number) {
                     return OutgoingMessage.of(
                             message(next),
                             SubscriptionMatch.of(scan.subscribed),
@@ -232,15 +240,6 @@ final class RetainedScans {
         return null;
     }
 
-    private boolean isReplaced(Scan scan, Subject subject, Predicate<RecordLocation> isUnread) {
-        RecordLocation place = logged.get(subject);
-        return newer.getOrDefault(subject, 0L) >= scan.number
-                || (place != null
-                        && ActiveSubscription.readsLogs(scan.subscribed.options)
-                        && !scan.subscribed.beginsAfter(place)
-                        && isUnread.test(place));
-    }
-
     /** The next scans share the read, because most filters of a client with many have one message or none. */
     private void read(Scan first) {
         isReading = true;
@@ -251,14 +250,14 @@ final class RetainedScans {
         List<SubjectFilter> filters = readers.stream()
                 .flatMap(scan -> scan.subscribed.filters.stream())
                 .toList();
-        retained.read(filters, first.next, readAhead.limit().messages())
+        readFor(readers.stream().map(scan -> scan.subscribed).toList(), filters, first.next, List.of())
                 .whenCompleteAsync(
-                        (page, failure) -> {
+                        (read, failure) -> {
                             if (isStopped) {
                                 return;
                             }
                             if (failure == null) {
-                                take(readers, page.content(), page.memory());
+                                take(readers, read);
                                 endRead();
                             } else {
                                 timer.schedule(() -> thread.execute(this::endRead), RETRY_NANOS);
@@ -267,20 +266,40 @@ final class RetainedScans {
                         thread);
     }
 
+    private CompletableFuture<Read> readFor(
+            List<ActiveSubscription> subscriptions,
+            List<SubjectFilter> filters,
+            @Nullable Subject after,
+            List<OutgoingMessage.InLog> inFlight) {
+        boolean isExactlyOnce = subscriptions.stream().anyMatch(one -> one.options.qos() == Qos.EXACTLY_ONCE);
+        return retained.read(filters, after, readAhead.limit().messages(), isExactlyOnce)
+                .thenComposeAsync(
+                        page -> copies.search(page.content().messages(), subscriptions, inFlight)
+                                .thenApply(found -> new Read(page.content(), page.memory(), found))
+                                .whenComplete((read, failure) -> {
+                                    if (failure != null) {
+                                        page.memory().close();
+                                    }
+                                }),
+                        thread);
+    }
+
     /** Only the first scan takes a page that is not the last, so that the session holds one page at a time. */
-    private void take(List<Scan> readers, RetainedMessages.Page page, PageMemory ofPage) {
+    private void take(List<Scan> readers, Read read) {
+        RetainedMessages.Page page = read.page;
         boolean isLast = page.next() == null;
         scansPerRead = isLast ? Math.min(2 * scansPerRead, SCANS_PER_READ_MAX) : Math.max(1, readers.size() / 2);
         for (Scan scan : isLast ? readers : readers.subList(0, 1)) {
             page.messages().stream()
-                    .filter(one -> scan.subscribed.matches(one.subject()))
+                    .filter(one -> scan.subscribed.matches(one.subject())
+                            && !read.comesFromLog.test(one.subject(), scan.subscribed))
                     .forEach(scan.page::add);
             scan.next = page.next();
             scan.hasLastPage = isLast;
             waiting += scans.get(scan.subscribed) == scan ? scan.page.size() : 0;
         }
-        memory = ofPage;
-        ofPage.sending();
+        memory = read.memory;
+        read.memory.sending();
         passed(0);
     }
 
@@ -289,11 +308,18 @@ final class RetainedScans {
         hasMessages.run();
     }
 
-    /** The message that is retained now. */
-    CompletableFuture<SessionReadAhead.Page<Optional<LiveMessage>>> find(Subject subject) {
-        return retained.read(List.of(SubjectFilter.of(subject)), null, 1)
-                .thenApply(page -> new SessionReadAhead.Page<>(
-                        page.content().messages().stream().findFirst().map(RetainedScans::message), page.memory()));
+    /** The message that is retained now, unless one of the subscriptions gets it from a log. */
+    CompletableFuture<SessionReadAhead.Page<Optional<LiveMessage>>> find(
+            Subject subject, List<ActiveSubscription> subscriptions, List<OutgoingMessage.InLog> inFlight) {
+        return readFor(subscriptions, List.of(SubjectFilter.of(subject)), null, inFlight)
+                .thenApply(read -> {
+                    boolean comesFromLog = subscriptions.stream().anyMatch(one -> read.comesFromLog.test(subject, one));
+                    return new SessionReadAhead.Page<>(
+                            comesFromLog
+                                    ? Optional.empty()
+                                    : read.page.messages().stream().findFirst().map(RetainedScans::message),
+                            read.memory);
+                });
     }
 
     private static LiveMessage message(RetainedMessages.Retained retained) {

@@ -73,7 +73,7 @@ public final class SessionDelivery implements OpenCall {
     private record Wanted(
             ClientSubscription options, CompletableFuture<Map<Long, List<Long>>> ends, boolean isRenewal) {}
 
-    private record Entered(ActiveSubscription subscribed, boolean isNew, boolean getsRetained) {}
+    private record Entered(ActiveSubscription subscribed, boolean isNew, boolean beginsLogs, boolean getsRetained) {}
 
     SessionDelivery(
             DeliveryContext resources,
@@ -91,7 +91,7 @@ public final class SessionDelivery implements OpenCall {
         qosSender = new QosSender(
                 client.listener(),
                 inFlight,
-                new QosSenderSession(resources, client, sources, progressWriter, this::releases),
+                new QosSenderSession(resources, client, sources, inFlight, progressWriter, this::releases),
                 resources.logs().timer());
         status = new SysSender(client.listener(), table);
         releases = new LiveReleases(resources, client, sources, qosSender);
@@ -212,6 +212,7 @@ public final class SessionDelivery implements OpenCall {
     }
 
     private List<CompletableFuture<Runnable>> subscribe(List<ClientSubscription> subscriptions, boolean isRenewal) {
+        live.ends.beginLookup();
         List<Wanted> wanted = subscriptions.stream()
                 .map(SessionDelivery::withGrantedQos)
                 .map(options -> new Wanted(options, ends(options), isRenewal))
@@ -302,14 +303,18 @@ public final class SessionDelivery implements OpenCall {
                 .toList();
         if (concernsLogs) {
             sources.log.follow(starts);
-            Map<Long, List<Long>> positions = sources.log.positions();
-            entered.forEach(one -> one.thenAccept(its -> its.subscribed.reached(positions)));
         }
         // Both continue in later tasks, when the subscriptions are active.
         CompletableFuture<Void> ready = CompletableFuture.allOf(progressWriter.save(), announced(starts.keySet()));
-        return entered.stream()
+        List<CompletableFuture<Runnable>> results = entered.stream()
                 .map(one -> one.thenCompose(its -> activate(its, ready)))
                 .toList();
+        if (concernsLogs) {
+            Map<Long, List<Long>> positions = sources.log.positions();
+            entered.forEach(one -> one.thenAccept(its -> its.subscribed.reached(positions)));
+        }
+        live.ends.endLookup();
+        return results;
     }
 
     private static boolean readsLogs(@Nullable ActiveSubscription subscribed) {
@@ -327,7 +332,8 @@ public final class SessionDelivery implements OpenCall {
             subscribed.page = table.pageFor(options, resources.image().supports(FeatureLevel.THIRD));
             add(subscribed, true);
         }
-        if (ActiveSubscription.readsLogs(options) && !readsLogs(known)) {
+        boolean beginsLogs = ActiveSubscription.readsLogs(options) && !readsLogs(known);
+        if (beginsLogs) {
             subscribed.sinceMs = WallClock.millis();
             subscribed.starts = ends;
             ends.forEach(starts::putIfAbsent);
@@ -338,13 +344,16 @@ public final class SessionDelivery implements OpenCall {
         }
         table.pages.changed(subscribed.page);
         subscribed.options = options;
-        return new Entered(subscribed, known == null, getsRetained(options, known == null));
+        return new Entered(subscribed, known == null, beginsLogs, getsRetained(options, known == null));
     }
 
     private CompletableFuture<Runnable> activate(Entered entered, CompletableFuture<Void> ready) {
         ActiveSubscription subscribed = entered.subscribed;
         Runnable sendRetained = entered.getsRetained ? prepareRetained(subscribed) : NOTHING;
         subscribed.isActive = true;
+        if (entered.beginsLogs) {
+            subscribed.starts = live.ends.after(subscribed.starts);
+        }
         return CompletableFuture.allOf(entered.isNew ? joinShare(subscribed) : DONE, ready)
                 .thenApply(ok -> {
                     subscribed.isConfirmed = true;

@@ -319,7 +319,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
                 && message.appendMs() > refreshedMs - HomeSubjects.CLOCK_MARGIN_MS;
     }
 
-    private boolean isPermitted(LoggedMessage message) {
+    boolean isPermitted(LoggedMessage message) {
         FollowedTopics now = topics;
         return now != null && now.has(message.topicId(), message.message(), message.appendMs());
     }

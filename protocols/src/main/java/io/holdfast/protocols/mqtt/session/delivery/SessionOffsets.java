@@ -30,8 +30,13 @@ public final class SessionOffsets {
     }
 
     static boolean isBefore(RecordLocation place, Map<Long, List<Long>> offsets) {
+        return place.offset() < inPartitionOf(place, offsets);
+    }
+
+    /** 0 if the offsets lack that partition. */
+    static long inPartitionOf(RecordLocation place, Map<Long, List<Long>> offsets) {
         List<Long> ofTopic = offsets.getOrDefault(place.topicId(), List.of());
-        return place.partition() < ofTopic.size() && place.offset() < ofTopic.get(place.partition());
+        return place.partition() < ofTopic.size() ? ofTopic.get(place.partition()) : 0;
     }
 
     /** @param position null if it is unknown */

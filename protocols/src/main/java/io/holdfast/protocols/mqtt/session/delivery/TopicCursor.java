@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicCursor implements LogFollower.Source {
     /** Of one read by the API. */
-    private static final int FILTERS_MAX = 100;
+    static final int FILTERS_MAX = 100;
 
     private final TopicReads logs;
     private final TopicTail tail;

@@ -8,7 +8,6 @@ import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.subject.live.LiveMessage;
-import io.holdfast.node.subject.live.RecordLocation;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.Subject;
@@ -18,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -29,13 +29,22 @@ class RetainedScansTest {
     private final SessionReadAhead readAhead =
             new SessionReadAhead(memory, connection.connection(), connection.thread());
     private final RetainedScans scans = new RetainedScans(
-            (filters, after, max) ->
+            (filters, after, max, isExactlyOnce) ->
                     readAhead.read(() -> read(after), RetainedReads::contents, RetainedReads::shortened),
+            (messages, subscriptions, inFlight) -> searchLog(),
             readAhead,
             connection.thread(),
             (task, nanos) -> task.run(),
             () -> {});
     private int failures;
+    private int logFailures;
+
+    private CompletableFuture<BiPredicate<Subject, ActiveSubscription>> searchLog() {
+        return logFailures-- > 0
+                ? CompletableFuture.failedFuture(Refusal.stopping())
+                : CompletableFuture.completedFuture(
+                        (subject, subscribed) -> subject.toString().equals("logged"));
+    }
 
     /** Pages of two. */
     private CompletableFuture<RetainedMessages.Page> read(@Nullable Subject after) {
@@ -64,8 +73,7 @@ class RetainedScansTest {
     private List<String> poll(int messages) {
         List<String> values = new ArrayList<>();
         for (int i = 0; i < 100 && values.size() < messages; i++) {
-            Optional.ofNullable(scans.poll(place -> place.offset() >= 5))
-                    .ifPresent(next -> values.add(FakeConnection.value(next.message())));
+            Optional.ofNullable(scans.poll()).ifPresent(next -> values.add(FakeConnection.value(next.message())));
             connection.runTasks();
         }
         return values;
@@ -75,6 +83,7 @@ class RetainedScansTest {
     void shouldSendAllPagesAfterTheAnswerAndDespiteFailures() {
         Runnable answered = subscribe("$hidden", "a", "b", "c", "d");
         failures = 2;
+        logFailures = 2;
 
         assertThat(poll(9)).isEmpty();
         answered.run();
@@ -98,10 +107,7 @@ class RetainedScansTest {
 
     @Test
     void shouldLeaveOutAValueThatComesFromTheLogAfterOlderOnes() {
-        subscribe("a", "b").run();
-
-        scans.stored(retained("a"), new RecordLocation(1, 0, 4));
-        scans.stored(retained("b"), new RecordLocation(1, 0, 5));
+        subscribe("a", "logged").run();
 
         assertThat(poll(9)).containsExactly("a");
     }
