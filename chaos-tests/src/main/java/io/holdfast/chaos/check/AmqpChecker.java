@@ -22,8 +22,7 @@ import java.util.Set;
  *   <li>aborted: received although it was rolled back; unexpected: never published
  * </ul>
  */
-public final class AmqpChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class AmqpChecker extends Checker {
     /** By each of its values. */
     private final Map<Long, Batch> batches = new HashMap<>();
 
@@ -82,11 +81,6 @@ public final class AmqpChecker implements Checker {
     @Override
     public void rollBack(Rollback rollback) {
         receivedAsNew.clear();
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

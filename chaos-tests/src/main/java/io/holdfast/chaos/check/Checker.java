@@ -5,21 +5,25 @@ import io.holdfast.chaos.history.Rollback;
 import java.util.Set;
 
 /** Checks one kind of operation in a history, event by event. One thread. */
-public interface Checker {
-    String name();
+public abstract class Checker {
+    final Findings findings = new Findings();
+
+    public abstract String name();
 
     /** The values of {@code f} that this checker gets. */
-    Set<String> operations();
+    public abstract Set<String> operations();
 
     /** Called in the order of the history. */
-    void accept(Event event);
+    public abstract void accept(Event event);
 
     /** Called at the place of a rollback in the history. */
-    default void rollBack(Rollback rollback) {}
+    public void rollBack(Rollback rollback) {}
 
     /** For a history that was cut short: the counts, and the anomalies that were found without the final reads. */
-    Verdict soFar();
+    public final Verdict soFar() {
+        return findings.verdict(name());
+    }
 
     /** Called once, after the last event. */
-    Verdict finish();
+    public abstract Verdict finish();
 }

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs all checkers on a file. */
+/** Runs all checkers on the file of a history. */
 public final class Checkers {
     private Checkers() {}
 

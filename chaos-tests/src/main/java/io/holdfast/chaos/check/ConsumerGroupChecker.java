@@ -27,11 +27,10 @@ import java.util.TreeSet;
  *   <li>read-again: an owner starts before the offset that an earlier owner had committed
  * </ul>
  */
-public final class ConsumerGroupChecker implements Checker {
+public final class ConsumerGroupChecker extends Checker {
     /** A longer step over offsets without an acknowledged record is a jump of the log. */
     private static final long STEP_MAX = 1_000_000;
 
-    private final Findings findings = new Findings();
     private final Map<Long, Long> invoked = new HashMap<>();
     private final Map<Long, Partition> partitions = new TreeMap<>();
 
@@ -116,11 +115,6 @@ public final class ConsumerGroupChecker implements Checker {
             partition.takes.clear();
             partition.commits.clear();
         });
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

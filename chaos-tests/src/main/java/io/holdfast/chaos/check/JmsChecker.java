@@ -19,10 +19,9 @@ import java.util.Set;
  *   <li>reordered: relayed after a later value of its group, if both commits were acknowledged
  * </ul>
  */
-public final class JmsChecker implements Checker {
+public final class JmsChecker extends Checker {
     private record Sent(String group, List<Long> values, Type outcome) {}
 
-    private final Findings findings = new Findings();
     private final Map<Long, Sent> byValue = new HashMap<>();
     private boolean isRead;
 
@@ -73,11 +72,6 @@ public final class JmsChecker implements Checker {
                 findings.add(hasAny ? "partial" : "lost", "values " + sent.values);
             }
         }
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

@@ -30,7 +30,7 @@ import java.util.TreeMap;
  *   <li>no-final-read: lost records cannot be detected
  * </ul>
  */
-public final class KeyOrderChecker implements Checker {
+public final class KeyOrderChecker extends Checker {
     public static final String PRODUCE = "keyed-produce";
     public static final String FOLLOW = "keyed-follow";
     public static final String CONSUME = "keyed-consume";
@@ -38,7 +38,6 @@ public final class KeyOrderChecker implements Checker {
     public static final String WORK = "keyed-work";
     public static final String STORED = "keyed-stored";
 
-    private final Findings findings = new Findings();
     private final Map<Long, Sent> sent = new TreeMap<>();
     private final Map<String, Long> lastAcknowledged = new HashMap<>();
     private final Map<String, Receiver> receivers = new TreeMap<>();
@@ -129,11 +128,6 @@ public final class KeyOrderChecker implements Checker {
     private void add(String anomaly, Event event, long value) {
         findings.add(
                 anomaly, "value " + value + " for " + event.value().get(0).asText() + ", at index " + event.index());
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

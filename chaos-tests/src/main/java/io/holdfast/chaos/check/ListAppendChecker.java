@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>duplicate-elements: an element twice; phantom-value: never appended; aborted-read: its append had failed
  * </ul>
  */
-public final class ListAppendChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class ListAppendChecker extends Checker {
     private final Map<String, Lists> keys = new TreeMap<>();
     private final Map<Long, Reading> readings = new HashMap<>();
 
@@ -150,11 +149,6 @@ public final class ListAppendChecker implements Checker {
                     .clear();
             key.longest = key.longest.subList(0, key.lasting.longest);
         }
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

@@ -29,10 +29,9 @@ import java.util.function.Function;
  * {@code matrix-publish} [publisher, prefix, v]. {@code matrix-receive} [consumer, v]. {@code matrix-error} names a client whose request
  * has failed, and is not judged.
  */
-public final class MatrixChecker implements Checker {
+public final class MatrixChecker extends Checker {
     private static final int COLUMN_WIDTH_MIN = 7;
 
-    private final Findings findings = new Findings();
     private final Multiset<Cell> lost = HashMultiset.create();
     private Plan plan = new Plan(Map.of(), Map.of());
     private MatrixLedger ledger = new MatrixLedger(plan);
@@ -76,11 +75,6 @@ public final class MatrixChecker implements Checker {
             findings.add("unexpected", value + " at " + consumer);
         }
         ledger.received(consumer, value);
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

@@ -19,20 +19,21 @@ import java.util.Set;
  * Checks subscriptions that match all messages. {@code mqtt-publish} [name, v]: each value once, and the values of a name rise. {@code
  * mqtt-receive} null, ok [subscription, name, v, qos]. {@code mqtt-resume} null, ok [client, whether its session was present]. {@code
  * mqtt-retained} [name], ok [name, v]. {@code mqtt-end} null, ok [subscription, ...]: these have had time to get everything.
+ * {@code mqtt-fencing} null, ok []: the feature level of the cluster lets it fence the earlier connections of a client.
  *
  * <ul>
  *   <li>lost: acknowledged, and not received by a subscription at the end
  *   <li>duplicated: received twice at QoS 2; unexpected: never published under this name
  *   <li>reordered: an acknowledged value first arrived after a higher one of its name. The subscription "shared" may do so
+ *   <li>overtaken: the same for a value that its publisher has given up. Only with fencing, and without a rollback
  *   <li>stale: the retained value was acknowledged, but so was a higher one before the read began
  *   <li>forgotten: a stored session was not present
  * </ul>
  */
-public final class MqttChecker implements Checker {
+public final class MqttChecker extends Checker {
     private static final String SHARED = "shared";
     private static final int EXACTLY_ONCE = 2;
 
-    private final Findings findings = new Findings();
     private final Set<Message> published = new HashSet<>();
     private final Set<Message> acknowledged = new HashSet<>();
     private final Map<String, Long> lastAcknowledgedByName = new HashMap<>();
@@ -47,6 +48,8 @@ public final class MqttChecker implements Checker {
 
     private final List<String> ended = new ArrayList<>();
 
+    private boolean isFencing;
+
     private record Message(String name, long value) {
         static Message at(JsonNode list, int index) {
             return new Message(list.get(index).asText(), list.get(index + 1).asLong());
@@ -60,7 +63,7 @@ public final class MqttChecker implements Checker {
 
     @Override
     public Set<String> operations() {
-        return Set.of("mqtt-publish", "mqtt-receive", "mqtt-resume", "mqtt-retained", "mqtt-end");
+        return Set.of("mqtt-publish", "mqtt-receive", "mqtt-resume", "mqtt-retained", "mqtt-end", "mqtt-fencing");
     }
 
     @Override
@@ -103,6 +106,7 @@ public final class MqttChecker implements Checker {
                     findings.add("forgotten", "the session of " + value.get(0).asText());
                 }
             }
+            case "mqtt-fencing" -> isFencing = true;
             default -> value.forEach(subscription -> ended.add(subscription.asText()));
         }
     }
@@ -134,14 +138,10 @@ public final class MqttChecker implements Checker {
     /** No acknowledgement of a consumer is confirmed, so each may be undone. */
     @Override
     public void rollBack(Rollback rollback) {
+        isFencing = false;
         receivedSinceRollback.clear();
         mayBeStoredTwice.addAll(Sets.difference(published, acknowledged));
         received.values().forEach(arrived -> mayBeStoredTwice.addAll(Sets.difference(published, arrived)));
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override
@@ -158,10 +158,13 @@ public final class MqttChecker implements Checker {
     private void checkOrder(String subscription) {
         Map<String, Long> highestByName = new HashMap<>();
         for (Message message : receivedBy(subscription)) {
-            if (acknowledged.contains(message)) {
+            boolean isAcknowledged = acknowledged.contains(message);
+            if (isAcknowledged || isFencing) {
                 long highest = highestByName.merge(message.name(), message.value(), Math::max);
                 if (highest > message.value()) {
-                    findings.add("reordered", message + " after " + highest + " by " + subscription);
+                    findings.add(
+                            isAcknowledged ? "reordered" : "overtaken",
+                            message + " after " + highest + " by " + subscription);
                 }
             }
         }

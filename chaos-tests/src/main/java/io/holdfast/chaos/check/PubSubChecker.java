@@ -27,8 +27,7 @@ import java.util.Set;
  *   <li>unexpected: never published with this key
  * </ul>
  */
-public final class PubSubChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class PubSubChecker extends Checker {
     private final Set<Message> published = new HashSet<>();
     private final Set<Message> confirmed = new HashSet<>();
     /** In the order of their first deliveries. */
@@ -100,11 +99,6 @@ public final class PubSubChecker implements Checker {
     @Override
     public void rollBack(Rollback rollback) {
         acknowledged.values().removeIf(ack -> rollback.mayRepeat(ack.isAtRisk()));
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>dead-unseen: settled as dead, and not among the dead letters
  * </ul>
  */
-public final class QueueChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class QueueChecker extends Checker {
     private final Map<Long, Element> elements = new HashMap<>();
     private final Map<Long, Long> leaseInvoked = new HashMap<>();
     private boolean deadWereRead;
@@ -217,11 +216,6 @@ public final class QueueChecker implements Checker {
                 element.leases.clear();
             }
         }
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

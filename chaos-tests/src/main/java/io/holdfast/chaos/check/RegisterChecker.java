@@ -24,12 +24,11 @@ import org.jspecify.annotations.Nullable;
  * An operation with an unknown result can take effect at any later time, or never. Each one can double the number of states, so a key
  * should have few operations. A key with too many states is reported as unjudged.
  */
-public final class RegisterChecker implements Checker {
+public final class RegisterChecker extends Checker {
     private static final int STATES_MAX = 200_000;
     private static final int PENDING_MAX = 63;
     private static final int STATES_SHOWN = 5;
 
-    private final Findings findings = new Findings();
     private final Map<String, List<Event>> events = new TreeMap<>();
 
     /** By key: its last event before the rollback. */
@@ -62,11 +61,6 @@ public final class RegisterChecker implements Checker {
     @Override
     public void rollBack(Rollback rollback) {
         events.forEach((key, ofKey) -> beforeRollback.put(key, ofKey.get(ofKey.size() - 1)));
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>aborted: appended although its request had failed; unexpected: never scheduled
  * </ul>
  */
-public final class ScheduleChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class ScheduleChecker extends Checker {
     private final Map<Long, Fate> fates = new HashMap<>();
     private boolean arrivalsWereRead;
 
@@ -82,11 +81,6 @@ public final class ScheduleChecker implements Checker {
         if (at < fate.due) {
             findings.add("early", "value " + value + " by " + (fate.due - at) + " ms");
         }
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

@@ -28,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>no-final-poll: no client read everything at the end, so lost records cannot be detected
  * </ul>
  */
-public final class SendPollChecker implements Checker {
+public final class SendPollChecker extends Checker {
 
-    private final Findings findings = new Findings();
     private final Map<String, Key> keys = new TreeMap<>();
     private final Map<Long, Map<String, Long>> nextOffsets = new HashMap<>();
     private final List<Skip> skips = new ArrayList<>();
@@ -226,11 +225,6 @@ public final class SendPollChecker implements Checker {
                     .filter(sent -> !sent.lasts && sent.offset >= 0)
                     .forEach(sent -> key.atRisk.add(sent.offset));
         }
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

@@ -22,8 +22,7 @@ import java.util.Set;
  *   <li>unknown-subscription: a probe has failed
  * </ul>
  */
-public final class SubjectChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class SubjectChecker extends Checker {
     private final Map<Long, Message> messages = new HashMap<>();
     private final Map<Integer, Long> followedOffsets = new HashMap<>();
     private final Set<String> ended = new HashSet<>();
@@ -94,11 +93,6 @@ public final class SubjectChecker implements Checker {
                     .filter(message -> message.way.equals("follow"))
                     .forEach(message -> message.received = 0);
         }
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

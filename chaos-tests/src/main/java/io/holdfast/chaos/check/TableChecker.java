@@ -19,8 +19,7 @@ import java.util.Set;
  *   <li>unread: there are puts, and no completed scan since the last rollback
  * </ul>
  */
-public final class TableChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class TableChecker extends Checker {
     private final Map<Long, Map<Long, Fate>> keys = new HashMap<>();
     /** The last acknowledged value of each key. */
     private final Map<Long, Long> newest = new HashMap<>();
@@ -108,11 +107,6 @@ public final class TableChecker implements Checker {
         newest.putAll(lasting);
         expected.clear();
         scanned = false;
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

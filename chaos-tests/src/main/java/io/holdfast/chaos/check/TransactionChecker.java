@@ -29,8 +29,7 @@ import java.util.TreeMap;
  * <p>{@code txn-read} null, ok [[key, offset, v], ...] reads from the start of each key. {@code txn-copies} null, ok [v, ...] has all that
  * the copier named by "node" has written.
  */
-public final class TransactionChecker implements Checker {
-    private final Findings findings = new Findings();
+public final class TransactionChecker extends Checker {
     private final List<Commit> commits = new ArrayList<>();
     private final Map<Long, Commit> commitsByValue = new HashMap<>();
     private final Map<Long, Commit> commitsByProcess = new HashMap<>();
@@ -154,11 +153,6 @@ public final class TransactionChecker implements Checker {
         offsets.values().removeIf(List::isEmpty);
         logs.values().forEach(log -> log.values().removeAll(values));
         read.removeAll(values);
-    }
-
-    @Override
-    public Verdict soFar() {
-        return findings.verdict(name());
     }
 
     @Override

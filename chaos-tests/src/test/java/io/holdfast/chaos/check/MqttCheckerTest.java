@@ -62,6 +62,25 @@ class MqttCheckerTest {
     }
 
     @Test
+    void shouldFindDisorderAmongMessagesThatWereInFlightTogether() {
+        told.invoke(3, "mqtt-publish", list("a", 1)).invoke(4, "mqtt-publish", list("a", 2));
+        receive("repeating", 1, 2, 1, 2);
+        told.ok(3, "mqtt-publish", list("a", 1)).ok(4, "mqtt-publish", list("a", 2));
+
+        assertThat(anomalies("repeating")).containsExactly("reordered");
+    }
+
+    @Test
+    void shouldFindAMessageOfAnEarlierConnectionAfterThoseOfTheNext() {
+        told.done(1, "mqtt-fencing", list());
+        publishInDoubt(1);
+        publish(2);
+        receive("repeating", 1, 2, 1);
+
+        assertThat(anomalies("repeating")).containsExactly("overtaken");
+    }
+
+    @Test
     void shouldFindAMessageUnderAnotherName() {
         publish(1);
         told.done(1, "mqtt-receive", list("exact", "b", 1, 2));
