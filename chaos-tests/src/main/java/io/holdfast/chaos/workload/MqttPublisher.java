@@ -11,6 +11,7 @@ import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,15 +20,19 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * The only publisher of a topic name. It sends a few rising values at a time, with packet ids that start at 1 each time. At QoS 2, it
- * repeats them on each new connection until they are complete. At QoS 1, it leaves them in doubt.
+ * The only publisher of a topic name. It has several rising values in flight, with packet ids that start at 1 each time. It repeats
+ * them on each new connection until they are complete.
  */
 final class MqttPublisher extends MqttClient {
-    private static final int BATCH_MAX = 5;
+    private static final int BATCH_MAX = 10;
     private static final int VANISH_ONE_IN = 60;
     private static final int LARGE_ONE_IN = 8;
     private static final int LARGE_BYTES = 20_000;
-    private static final long PAUSE_MS = 80;
+    private static final long PAUSE_MS = 160;
+    /** Between two messages, so that a node stores them in different batches. */
+    private static final long GAP_MS = 5;
+    /** For new messages of QoS 1. Shorter than pauses and cuts, so that the former node continues after the reconnection. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final String name;
     private final MqttQoS qos;
@@ -37,6 +42,9 @@ final class MqttPublisher extends MqttClient {
     /** Packet ids with PUBREC, and without PUBCOMP. */
     private final Set<Integer> released = new LinkedHashSet<>();
 
+    private boolean givesUp;
+    private boolean isImpatient;
+
     private record Sent(long process, long value, byte[] payload, long beganNanos) {}
 
     MqttPublisher(MqttWorkload workload, String name, MqttQoS qos, MqttVersion version, boolean retains) {
@@ -44,6 +52,12 @@ final class MqttPublisher extends MqttClient {
         this.name = name;
         this.qos = qos;
         this.retains = retains;
+    }
+
+    /** For QoS 1: it leaves unanswered messages in doubt, as a client without a stored session does. */
+    MqttPublisher givingUp() {
+        givesUp = true;
+        return this;
     }
 
     @Override
@@ -63,7 +77,7 @@ final class MqttPublisher extends MqttClient {
         } else if (random.nextInt(VANISH_ONE_IN) == 0) {
             throw new IOException("vanished");
         } else {
-            answered(open, open.await());
+            answered(open, isImpatient ? open.await(PATIENCE) : open.await());
         }
     }
 
@@ -84,11 +98,13 @@ final class MqttPublisher extends MqttClient {
     }
 
     private void sendUnanswered(MqttSocket open, boolean isRepeated) throws IOException {
+        isImpatient = !isRepeated && qos == MqttQoS.AT_LEAST_ONCE;
         for (Map.Entry<Integer, Sent> entry : unanswered.entrySet()) {
             open.send(new MqttPublishMessage(
                     new MqttFixedHeader(MqttMessageType.PUBLISH, isRepeated, qos, retains, 0),
                     new MqttPublishVariableHeader(name, entry.getKey()),
                     Unpooled.wrappedBuffer(entry.getValue().payload())));
+            Workload.pause(GAP_MS);
         }
     }
 
@@ -117,7 +133,7 @@ final class MqttPublisher extends MqttClient {
 
     @Override
     void broke(IOException cause) {
-        if (qos == MqttQoS.AT_LEAST_ONCE) {
+        if (givesUp) {
             unanswered.values().forEach(sent -> doubt(sent, cause.toString()));
             unanswered.clear();
         }
@@ -127,7 +143,7 @@ final class MqttPublisher extends MqttClient {
         workload.history().complete(sent.process(), Type.INFO, "mqtt-publish", asked(sent), Map.of("error", reason));
     }
 
-    /** Whether each message of QoS 2 is complete. A server may hold a message back until then. */
+    /** Whether each message is complete. A server may hold one of QoS 2 back until then. */
     boolean isIdle() {
         return unanswered.isEmpty() && released.isEmpty();
     }

@@ -91,7 +91,11 @@ final class MqttSocket implements AutoCloseable {
 
     /** The next packet. Fails if none arrives in time. */
     MqttMessage await() throws IOException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        return await(TIMEOUT);
+    }
+
+    MqttMessage await(Duration patience) throws IOException {
+        long deadline = System.nanoTime() + patience.toNanos();
         while (System.nanoTime() < deadline) {
             MqttMessage packet = poll();
             if (packet != null) {

@@ -31,6 +31,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class MqttWorkload extends Workload {
     private static final int PARTITIONS = 3;
+    private static final int FENCING_LEVEL = 4;
     private static final List<String> RETAINED = List.of("mqtt/home/1", "mqtt/free/2");
     private static final long PAUSE_MS = 300;
     private static final int WILL_MS_MAX = 2_000;
@@ -51,7 +52,8 @@ public final class MqttWorkload extends Workload {
             new MqttPublisher(this, "mqtt/home/1", AT_LEAST_ONCE, MQTT_5, true),
             new MqttPublisher(this, "mqtt/home/2", EXACTLY_ONCE, MQTT_3_1_1, false),
             new MqttPublisher(this, "mqtt/free/1", AT_LEAST_ONCE, MQTT_3_1_1, false),
-            new MqttPublisher(this, "mqtt/free/2", EXACTLY_ONCE, MQTT_5, true));
+            new MqttPublisher(this, "mqtt/free/2", EXACTLY_ONCE, MQTT_5, true),
+            new MqttPublisher(this, "mqtt/free/3", AT_LEAST_ONCE, MQTT_3_1_1, false).givingUp());
 
     public MqttWorkload(Environment environment, Path folder, long beganNanos, long seed) throws IOException {
         super("mqtt", environment, folder, beganNanos, seed);
@@ -64,6 +66,9 @@ public final class MqttWorkload extends Workload {
     @Override
     public void prepare() {
         createTopic(topic(), TopicConfig.builder().partitions(PARTITIONS).subjects(List.of("mqtt.home.>")));
+        if (client().cluster().describe().featureLevel() >= FENCING_LEVEL) {
+            history().observe("mqtt-fencing", List.of());
+        }
         boolean isReady =
                 repeat(subscribers, PATIENCE, () -> subscribers.stream().allMatch(MqttSubscriber::isSubscribed));
         if (!isReady) {
