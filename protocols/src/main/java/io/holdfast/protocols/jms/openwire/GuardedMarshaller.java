@@ -70,6 +70,12 @@ record GuardedMarshaller(DataStreamMarshaller own) implements DataStreamMarshall
         Input(ByteBuf frame) {
             super(frame);
         }
+
+        private void countStructure() {
+            if (++structures > STRUCTURES_MAX) {
+                throw Refusal.invalid("send at most " + STRUCTURES_MAX + " structures in a frame");
+            }
+        }
     }
 
     /** The codec has no API for this, and shares its own table with the clients in this process. */
@@ -85,7 +91,7 @@ record GuardedMarshaller(DataStreamMarshaller own) implements DataStreamMarshall
                                     ? null
                                     : new GuardedMarshaller(
                                             own.getDataStructureType() == CommandTypes.MESSAGE_ACK
-                                                    ? new AckWithoutCause()
+                                                    ? new AckWithPlainCause()
                                                     : own))
                             .toArray(DataStreamMarshaller[]::new));
             field.set(format, guarded);
@@ -95,11 +101,25 @@ record GuardedMarshaller(DataStreamMarshaller own) implements DataStreamMarshall
         }
     }
 
-    /** An acknowledgement is the same in all versions. The cause is its last field, and stays unread. */
-    private static final class AckWithoutCause extends MessageAckMarshaller {
+    /** An acknowledgement is the same in all versions. Of its cause, only the message is used, and not the name of the class. */
+    private static final class AckWithPlainCause extends MessageAckMarshaller {
         @Override
-        protected @Nullable Throwable looseUnmarsalThrowable(OpenWireFormat format, DataInput in) {
-            return null;
+        protected @Nullable Throwable looseUnmarsalThrowable(OpenWireFormat format, DataInput in) throws IOException {
+            if (!in.readBoolean()) {
+                return null;
+            }
+            looseUnmarshalString(in);
+            return new Throwable(looseUnmarshalString(in));
+        }
+
+        @Override
+        protected @Nullable Throwable tightUnmarsalThrowable(OpenWireFormat format, DataInput in, BooleanStream flags)
+                throws IOException {
+            if (!flags.readBoolean()) {
+                return null;
+            }
+            tightUnmarshalString(in, flags);
+            return new Throwable(tightUnmarshalString(in, flags));
         }
     }
 
@@ -117,9 +137,7 @@ record GuardedMarshaller(DataStreamMarshaller own) implements DataStreamMarshall
 
     @Override
     public void looseUnmarshal(OpenWireFormat format, Object structure, DataInput in) throws IOException {
-        if (++((Input) in).structures > STRUCTURES_MAX) {
-            throw Refusal.invalid("send at most " + STRUCTURES_MAX + " structures in a frame");
-        }
+        ((Input) in).countStructure();
         own.looseUnmarshal(format, structure, in);
     }
 
@@ -134,21 +152,20 @@ record GuardedMarshaller(DataStreamMarshaller own) implements DataStreamMarshall
     }
 
     @Override
-    public int tightMarshal1(OpenWireFormat format, Object structure, BooleanStream flags) {
-        throw neverNegotiated();
+    public int tightMarshal1(OpenWireFormat format, Object structure, BooleanStream flags) throws IOException {
+        return own.tightMarshal1(format, structure, flags);
     }
 
     @Override
-    public void tightMarshal2(OpenWireFormat format, Object structure, DataOutput out, BooleanStream flags) {
-        throw neverNegotiated();
+    public void tightMarshal2(OpenWireFormat format, Object structure, DataOutput out, BooleanStream flags)
+            throws IOException {
+        own.tightMarshal2(format, structure, out, flags);
     }
 
     @Override
-    public void tightUnmarshal(OpenWireFormat format, Object structure, DataInput in, BooleanStream flags) {
-        throw neverNegotiated();
-    }
-
-    private static IllegalStateException neverNegotiated() {
-        return new IllegalStateException("a node never offers the tight encoding");
+    public void tightUnmarshal(OpenWireFormat format, Object structure, DataInput in, BooleanStream flags)
+            throws IOException {
+        ((Input) in).countStructure();
+        own.tightUnmarshal(format, structure, in, flags);
     }
 }

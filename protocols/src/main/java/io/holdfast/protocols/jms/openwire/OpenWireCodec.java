@@ -10,13 +10,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.apache.activemq.command.Command;
+import org.apache.activemq.openwire.BooleanStream;
 import org.apache.activemq.openwire.DataStreamMarshaller;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.util.ByteArrayOutputStream;
 import org.apache.activemq.util.ByteSequence;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the frames of one connection: in the loose encoding, without a cache, and without stack traces. One thread. */
+/** Reads and writes the frames of one connection, without a cache and without stack traces. One thread. */
 final class OpenWireCodec {
     static final int VERSION_MIN = 9;
     static final int VERSION_MAX = 12;
@@ -27,8 +28,14 @@ final class OpenWireCodec {
     private final OpenWireFormat format;
     private final DataStreamMarshaller[] marshallers;
 
+    /** In the loose encoding, with which each connection begins. */
     OpenWireCodec(int version) {
+        this(version, false);
+    }
+
+    OpenWireCodec(int version, boolean isTight) {
         format = new OpenWireFormat(version);
+        format.setTightEncodingEnabled(isTight);
         marshallers = GuardedMarshaller.install(format);
     }
 
@@ -39,7 +46,7 @@ final class OpenWireCodec {
     Command read(ByteBuf frame) {
         try {
             return (Command) Objects.requireNonNull(format.unmarshal(new GuardedMarshaller.Input(frame)));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | AssertionError e) { // the codec asserts that it has enough flags
             throw e instanceof Refusal refusal ? refusal : Refusal.invalid("send a valid frame of OpenWire");
         }
     }
@@ -59,7 +66,15 @@ final class OpenWireCodec {
         Output out = new Output();
         try {
             out.writeByte(command.getDataStructureType());
-            marshallers[command.getDataStructureType()].looseMarshal(format, command, out);
+            DataStreamMarshaller marshaller = marshallers[command.getDataStructureType()];
+            if (format.isTightEncodingEnabled()) {
+                BooleanStream flags = new BooleanStream();
+                marshaller.tightMarshal1(format, command, flags);
+                flags.marshal(out);
+                marshaller.tightMarshal2(format, command, out, flags);
+            } else {
+                marshaller.looseMarshal(format, command, out);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -20,10 +20,11 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OpenWireCodecTest {
     private static final AtomicInteger CREATED = new AtomicInteger();
-    private final OpenWireCodec codec = new OpenWireCodec(OpenWireCodec.VERSION_MAX);
 
     public static final class Counted extends Exception {
         public Counted(String message) {
@@ -32,13 +33,20 @@ class OpenWireCodecTest {
         }
     }
 
-    private static byte[] frame(Object command) throws IOException {
-        return OpenWireCodec.bytes(new OpenWireFormat(OpenWireCodec.VERSION_MAX).marshal(command))
-                .toByteArray();
+    private static byte[] frame(Object command, boolean isTight) throws IOException {
+        OpenWireFormat format = new OpenWireFormat(OpenWireCodec.VERSION_MAX);
+        format.setTightEncodingEnabled(isTight);
+        return OpenWireCodec.bytes(format.marshal(command)).toByteArray();
     }
 
-    @Test
-    void shouldCreateNoClassThatAClientNames() throws IOException {
+    private static Object read(Object command, boolean isTight) throws IOException {
+        return new OpenWireCodec(OpenWireCodec.VERSION_MAX, isTight)
+                .read(Unpooled.wrappedBuffer(frame(command, isTight)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCreateNoClassThatAClientNames(boolean isTight) throws IOException {
         Counted named = new Counted("named");
         MessageAck ack = new MessageAck();
         ack.setPoisonCause(named);
@@ -46,19 +54,18 @@ class OpenWireCodecTest {
         error.setException(named);
         int before = CREATED.get();
 
-        assertThat(((MessageAck) codec.read(Unpooled.wrappedBuffer(frame(ack)))).getPoisonCause())
-                .isNull();
+        assertThat(((MessageAck) read(ack, isTight)).getPoisonCause())
+                .isExactlyInstanceOf(Throwable.class)
+                .hasMessage("named");
         for (Object command : List.of(error, new ExceptionResponse(named))) {
-            assertThatThrownBy(() -> codec.read(Unpooled.wrappedBuffer(frame(command))))
-                    .hasMessageContaining("must not send");
+            assertThatThrownBy(() -> read(command, isTight)).hasMessageContaining("must not send");
         }
         assertThat(CREATED).hasValue(before);
     }
 
     @Test
     void shouldRefuseNetworksOfBrokersByName() {
-        assertThatThrownBy(() -> codec.read(Unpooled.wrappedBuffer(frame(new BrokerInfo()))))
-                .hasMessageContaining("networks of brokers");
+        assertThatThrownBy(() -> read(new BrokerInfo(), true)).hasMessageContaining("networks of brokers");
     }
 
     @Test
@@ -72,7 +79,7 @@ class OpenWireCodecTest {
             message.setReplyTo(new ActiveMQQueue("replies"));
             message.setMessageId(new MessageId("ID:a:1:1:1"));
             message.setProperty("price", 10);
-            byte[] whole = frame(message);
+            byte[] whole = frame(message, message instanceof ActiveMQTextMessage);
 
             DamagedInputs.feed(
                     OpenWireFuzzer::fuzzerTestOneInput, Arrays.copyOfRange(whole, Integer.BYTES, whole.length));

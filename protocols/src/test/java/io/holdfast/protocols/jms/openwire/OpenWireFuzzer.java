@@ -16,9 +16,14 @@ public final class OpenWireFuzzer {
     private OpenWireFuzzer() {}
 
     public static void fuzzerTestOneInput(byte[] input) {
+        readAndDeliver(input, false);
+        readAndDeliver(input, true);
+    }
+
+    private static void readAndDeliver(byte[] input, boolean isTight) {
         JmsMessage stored;
         try {
-            if (!(new OpenWireCodec(OpenWireCodec.VERSION_MAX)
+            if (!(new OpenWireCodec(OpenWireCodec.VERSION_MAX, isTight)
                             .read(Unpooled.wrappedBuffer(Ints.toByteArray(input.length), input))
                     instanceof Message message)) {
                 return;
