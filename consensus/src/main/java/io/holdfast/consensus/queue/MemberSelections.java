@@ -104,10 +104,10 @@ final class MemberSelections {
             if (key == StickyKeys.NONE && policy.isSticky()) {
                 key = StickyKeys.hash(record.key());
             }
-            return (key == StickyKeys.NONE || StickyKeys.owns(member, key, owners))
-                            && selection.condition().test(record)
-                    ? new SelectionIndex.Match(offset, key, priority(policy, record))
-                    : null;
+            int deliveries = key == StickyKeys.NONE || StickyKeys.owns(member, key, owners)
+                    ? selection.condition().applyAsInt(record)
+                    : 0;
+            return deliveries == 0 ? null : new SelectionIndex.Match(offset, key, priority(policy, record), deliveries);
         };
     }
 

@@ -23,8 +23,11 @@ final class SelectionIndex {
     private static final int MATCH_BYTES = 40;
     private static final int LOOK_AHEAD_IN_SHORTAGE = 100;
 
-    /** @param key see {@link StickyKeys} */
-    record Match(long offset, int key, int priority) {}
+    /**
+     * @param key see {@link StickyKeys}
+     * @param deliveries see {@link MemberSelection#condition}
+     */
+    record Match(long offset, int key, int priority, int deliveries) {}
 
     /** Null if the selection does not want the record. */
     interface Matcher {
@@ -142,7 +145,8 @@ final class SelectionIndex {
                 if (match.key != StickyKeys.NONE && !question.member.equals(holder)) {
                     blocked.add(match.key);
                 }
-            } else if (blocked.contains(match.key)) {
+            } else if (blocked.contains(match.key)
+                    || (match.deliveries & MemberSelection.delivery(status.delivered() + 1)) == 0) {
                 blockedCount++;
             } else {
                 readyCount++;
@@ -183,7 +187,9 @@ final class SelectionIndex {
         private void readNext() {
             long offset = readUntil;
             RecordCache.Found found = records.at(offset);
-            Match match = found == null ? new Match(offset, StickyKeys.NONE, 0) : matcher.match(offset, found.record());
+            Match match = found == null
+                    ? new Match(offset, StickyKeys.NONE, 0, MemberSelection.EVERY_DELIVERY)
+                    : matcher.match(offset, found.record());
             if (match != null) {
                 matches.add(match);
             }

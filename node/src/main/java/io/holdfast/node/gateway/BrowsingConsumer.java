@@ -90,7 +90,7 @@ public final class BrowsingConsumer implements QueueConsumer {
         return connection.deliverResult(
                 context -> channel.browse(context, queue, token, granted),
                 page -> page.messages().stream()
-                        .mapToLong(one -> one.body().size())
+                        .mapToLong(one -> one.message().body().size())
                         .sum(),
                 page -> pass(page, granted));
     }
@@ -98,7 +98,7 @@ public final class BrowsingConsumer implements QueueConsumer {
     private void pass(BrowsedPage page, int granted) {
         token = page.next();
         List<HeldMessage> wanted = page.messages().stream()
-                .filter(selector::matches)
+                .filter(one -> selector.matches(one.message(), one.deliveryCount()))
                 .<HeldMessage>map(Shown::new)
                 .toList();
         credit.giveBack(granted - wanted.size());
@@ -122,10 +122,12 @@ public final class BrowsingConsumer implements QueueConsumer {
 
     private final class Shown implements HeldMessage {
         private final AtomicBoolean isSettled = new AtomicBoolean();
+        private final int deliveryCount;
         private BrokerMessage message;
 
-        Shown(BrokerMessage message) {
-            this.message = message;
+        Shown(BrowsedPage.Entry entry) {
+            message = entry.message();
+            deliveryCount = entry.deliveryCount();
         }
 
         @Override
@@ -140,7 +142,7 @@ public final class BrowsingConsumer implements QueueConsumer {
 
         @Override
         public int deliveryCount() {
-            return 1;
+            return deliveryCount;
         }
 
         @Override

@@ -32,6 +32,11 @@ public interface HeldMessage {
     /** Only the first call has an effect. It returns the credit that the message has taken. */
     void settle(Verdict verdict);
 
+    /** Like {@link Verdict#REJECT}. A logged queue keeps the reason, which can be empty, with the dead letter. */
+    default void reject(String reason) {
+        settle(Verdict.REJECT);
+    }
+
     /** Like {@link Verdict#REQUEUE}. A logged queue gives the message out again only after the delay. */
     default void retryAfter(Duration delay) {
         settle(Verdict.REQUEUE);

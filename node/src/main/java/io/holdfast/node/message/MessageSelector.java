@@ -9,13 +9,17 @@ import io.holdfast.consensus.filter.Selector;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.queue.MemberSelection;
+import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.Header;
+import io.holdfast.v1.QueuedRecord;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.TypedValue;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Selector} for messages, whose headers have types. Two with the same text are equal. Immutable. */
@@ -25,6 +29,8 @@ public final class MessageSelector {
     /** The argument of a binding: only messages that match pass it. From feature level 3 on. */
     public static final String ARGUMENT = "holdfast-selector";
 
+    private static final String REDELIVERED = "JMSRedelivered";
+    private static final String DELIVERY_COUNT = "JMSXDeliveryCount";
     /** Each take and each routed message names its selector by its text. */
     private static final Cache<String, MessageSelector> PARSED = CacheBuilder.newBuilder()
             .maximumWeight(256 << 10)
@@ -106,14 +112,36 @@ public final class MessageSelector {
                         .build();
     }
 
+    /** For its first delivery. */
     public boolean matches(BrokerMessage message) {
-        return selector == null
-                || selector.matches(name -> {
-                    MessageProperty property = MessageRecords.property(name);
-                    return property == null
-                            ? value(message.headers().getOrDefault(name, TypedValues.NULL))
-                            : message.properties().text(property);
-                });
+        return matches(message, 1);
+    }
+
+    /** @param deliveryCount with the delivery in question */
+    public boolean matches(BrokerMessage message, int deliveryCount) {
+        return selector == null || selector.matches(name -> field(name, message, deliveryCount));
+    }
+
+    private static @Nullable Object field(String name, BrokerMessage message, int deliveryCount) {
+        return switch (name) {
+            case REDELIVERED -> deliveryCount > 1;
+            case DELIVERY_COUNT -> (long) deliveryCount;
+            case "JMSDestination" -> JmsFields.qualified(JmsFields.destination(message));
+            case "JMSReplyTo" -> JmsFields.qualified(message.properties().text(MessageProperty.REPLY_TO));
+            case "JMSXGroupSeq" -> Objects.requireNonNullElse(stored(name, message), 0L);
+            case "JMSXUserID" ->
+                stored(message.properties().bytes(MessageProperty.USER_ID) == null ? name : "amqp-user-id", message);
+            case "amqp-delivery-mode" -> JmsFields.isPersistent(message) ? stored(name, message) : "1";
+            case HeaderNames.JMS_EXPIRATION -> JmsFields.expirationMs(message);
+            default -> stored(name, message);
+        };
+    }
+
+    private static @Nullable Object stored(String name, BrokerMessage message) {
+        MessageProperty property = MessageRecords.property(name);
+        return property == null
+                ? value(message.headers().getOrDefault(name, TypedValues.NULL))
+                : message.properties().text(property);
     }
 
     private static @Nullable Object value(TypedValue value) {
@@ -128,13 +156,28 @@ public final class MessageSelector {
         };
     }
 
-    public boolean matches(Record record) {
-        return isAll() || matches(MessageRecords.toMessage(record, ""));
+    public boolean matches(QueuedRecord queued) {
+        return isAll()
+                || matches(
+                        MessageRecords.toMessage(queued.getRecord().getRecord(), ""),
+                        BrowsedPage.deliveryCount(queued));
     }
 
     /** See {@link MemberSelection}. */
     public MemberSelection selection(boolean keepsMessageGroups) {
-        return new MemberSelection(text, record -> isAll() || matches(withoutValue(record)), keepsMessageGroups);
+        return new MemberSelection(
+                text, isAll() ? MemberSelection.ALL.condition() : this::wantedDeliveries, keepsMessageGroups);
+    }
+
+    private int wantedDeliveries(LogRecord record) {
+        BrokerMessage message = MessageRecords.toMessage(withoutValue(record), "");
+        if (!text.contains(REDELIVERED) && !text.contains(DELIVERY_COUNT)) {
+            return matches(message) ? MemberSelection.EVERY_DELIVERY : 0;
+        }
+        return IntStream.rangeClosed(1, Integer.SIZE)
+                .filter(count -> matches(message, count))
+                .map(MemberSelection::delivery)
+                .sum();
     }
 
     private static Record withoutValue(LogRecord record) {

@@ -14,6 +14,8 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.UserIdRules;
+import io.holdfast.node.message.ActiveMqQueues;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Sends dead records to the exchange of their group, in order and at least once: the partition keeps each until the exchange has answered
@@ -102,14 +105,21 @@ final class DeadLetterExchangeSender {
         DeadLetterExchange target = group.getConfig().getDeadLetterExchange();
         String queue = target.getQueue().isEmpty() ? group.getTopic() : target.getQueue();
         LogRecord sent = isSecured ? UserIdRules.movedFrom(state.image(), group.getTopic(), content) : content;
-        return exchanges.send(
+        BrokerMessage message = MessageRecords.toMessage(RecordConversion.toApi(sent), queue);
+        Cause cause = cause(letter.dead().getRoutedAs());
+        Function<BrokerMessage, CompletableFuture<Result>> route = dead -> exchanges.send(
                 target.getNamespace().isEmpty() ? "/" : target.getNamespace(),
                 queue,
                 target.getExchange(),
                 target.hasRoutingKey() ? target.getRoutingKey() : null,
-                MessageRecords.toMessage(RecordConversion.toApi(sent), queue),
-                cause(letter.dead().getRoutedAs()),
+                dead,
+                cause,
                 attempts.computeIfAbsent(new Death(replica, group, letter), first -> new Attempts()));
+        QueueDeclaration declaration = state.image().declarationOf(group);
+        return declaration != null && ActiveMqQueues.holdFor(declaration)
+                ? ActiveMqQueues.sendDeadLetter(
+                        declaration, message, cause, letter.dead().getReason(), route)
+                : route.apply(message);
     }
 
     private static Cause cause(DeathCause cause) {

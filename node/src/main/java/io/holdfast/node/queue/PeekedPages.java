@@ -134,9 +134,8 @@ final class PeekedPages {
         Page page = new Page(context, group, phases, request);
         page.fill(partitions(group, request.getPartitionsList(), from.partition), from, 1);
         return page.result.thenApply(all -> {
-            List<QueuedRecord> wanted = all.getRecordsList().stream()
-                    .filter(one -> selector.matches(one.getRecord().getRecord()))
-                    .toList();
+            List<QueuedRecord> wanted =
+                    all.getRecordsList().stream().filter(selector::matches).toList();
             return all.clearRecords().addAllRecords(wanted);
         });
     }

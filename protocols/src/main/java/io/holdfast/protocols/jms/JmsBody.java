@@ -4,6 +4,8 @@ package io.holdfast.protocols.jms;
 public enum JmsBody {
     /** UTF-8. */
     TEXT,
+    /** UTF-8 that AMQP 1.0 has as data with a content type, and not as a value. */
+    TEXT_DATA,
     NULL_TEXT,
     BYTES,
     /** Bytes that AMQP 1.0 has as a value, and not as data. */

@@ -2,34 +2,28 @@ package io.holdfast.protocols.jms;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.Catalog;
+import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerChannel;
 import io.holdfast.node.message.BrokerDeclarations;
 import io.holdfast.node.message.BrokerSession;
 import io.holdfast.node.message.DeclaredView;
 import io.holdfast.node.message.MessageSelector;
-import io.holdfast.node.message.TypedValues;
-import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.jms.JmsDestination.Kind;
 import io.holdfast.record.QueuePurpose;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueDeclaration;
-import io.holdfast.v1.TypedValue;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Declares the queues and bindings that the destinations and subscriptions of one connection stand for. Any thread. */
 public final class JmsDeclarations {
-    private static final String DEAD_LETTERS = "ActiveMQ.DLQ";
+
     private static final String CLIENT_PREFIX = "jms-client:";
-    private static final Map<String, TypedValue> TO_DEAD_LETTERS = Map.of(
-            "x-dead-letter-exchange", TypedValues.of(""), "x-dead-letter-routing-key", TypedValues.of(DEAD_LETTERS));
+
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final BrokerDeclarations broker;
@@ -86,7 +80,7 @@ public final class JmsDeclarations {
             return DONE;
         }
         if (!destination.isTemporary()) {
-            return declareDurable(queue, QueuePurpose.QUEUE);
+            return ActiveMqQueues.declareDurable(broker, view, queue, QueuePurpose.QUEUE);
         }
         return catalog.refreshed().thenRun(() -> {
             if (!view.hasQueue(queue)) {
@@ -115,30 +109,6 @@ public final class JmsDeclarations {
                 "use another destination: '" + destination.name() + "' does not exist, or was deleted");
     }
 
-    /** The queue of a user who may not use ActiveMQ.DLQ keeps its dead letters itself. A queue that exists keeps its settings. */
-    private CompletableFuture<Void> declareDurable(String name, QueuePurpose purpose) {
-        QueueDeclaration.Builder plain =
-                QueueDeclaration.newBuilder().setName(name).setDurable(true);
-        CompletableFuture<Void> declared = name.equals(DEAD_LETTERS)
-                ? declare(plain)
-                : ifRefused(
-                        prepare(Kind.QUEUE.named(DEAD_LETTERS))
-                                .thenCompose(ok -> declare(
-                                        plain.clone()
-                                                .putAllArguments(TO_DEAD_LETTERS)
-                                                .addAllPresetArguments(new TreeSet<>(TO_DEAD_LETTERS.keySet())),
-                                        purpose)),
-                        ErrorReason.ERROR_REASON_PERMISSION_DENIED,
-                        () -> declare(plain, purpose));
-        return ifRefused(declared, ErrorReason.ERROR_REASON_DECLARATION_MISMATCH, () -> DONE);
-    }
-
-    private static CompletableFuture<Void> ifRefused(
-            CompletableFuture<Void> first, ErrorReason reason, Supplier<CompletableFuture<Void>> instead) {
-        return first.exceptionallyCompose(
-                failure -> Errors.refusal(failure).reason() == reason ? instead.get() : first);
-    }
-
     /** Returns the queue that a consumer reads. The selector of a topic becomes part of its binding. */
     CompletableFuture<String> queueOf(
             JmsDestination destination, MessageSelector selector, @Nullable JmsSubscription subscription) {
@@ -159,8 +129,11 @@ public final class JmsDeclarations {
                             ok -> subscribe(subscription, selector.addTo(destination.binding(subscription.queue()))))
                     .thenApply(ok -> subscription.queue());
         }
-        return allowed.thenCompose(ok ->
-                        broker.declareQueue(exclusive("").setAutoDelete(true).build()))
+        QueueDeclaration.Builder own = exclusive("").setAutoDelete(true);
+        return allowed.thenCompose(ok -> broker.declareQueue(
+                        destination.kind() == Kind.EXCHANGE
+                                ? own.build()
+                                : ActiveMqQueues.ofSubscriber(own).build()))
                 .thenCompose(queue -> broker.bind(selector.addTo(destination.binding(queue.name())))
                         .exceptionallyCompose(failure ->
                                 abandon(queue.name()).thenCompose(deleted -> CompletableFuture.failedFuture(failure)))
@@ -205,11 +178,11 @@ public final class JmsDeclarations {
 
     private CompletableFuture<Void> declareQueueOf(JmsSubscription subscription) {
         return subscription.isDurable()
-                ? declareDurable(subscription.queue(), QueuePurpose.SUBSCRIPTION)
+                ? ActiveMqQueues.declareDurable(broker, view, subscription.queue(), QueuePurpose.SUBSCRIPTION)
                 : declare(
-                        QueueDeclaration.newBuilder()
+                        ActiveMqQueues.ofSubscriber(QueueDeclaration.newBuilder()
                                 .setName(subscription.queue())
-                                .setAutoDelete(true),
+                                .setAutoDelete(true)),
                         QueuePurpose.SUBSCRIPTION);
     }
 

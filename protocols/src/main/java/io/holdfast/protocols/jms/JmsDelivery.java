@@ -37,6 +37,15 @@ public final class JmsDelivery {
         }
     }
 
+    /** Like {@link Verdict#REJECT}, with a cause for the dead letter, which can be empty. */
+    public void reject(String cause) {
+        if (isEnlisted) {
+            isLetGo = true;
+        } else if (!hasEnded) {
+            handOver().reject(cause);
+        }
+    }
+
     /** The caller settles the result. */
     public HeldMessage handOver() {
         if (!hasEnded) {

@@ -2,6 +2,7 @@ package io.holdfast.protocols.jms;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.JmsFields;
 import io.holdfast.v1.Binding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param name as its client knows it; the routing key of an {@link Kind#EXCHANGE}
  */
 public record JmsDestination(Kind kind, String exchange, String name) {
-    public static final String TEMPORARY_PREFIX = "jms-temp-";
+    public static final String TEMPORARY_PREFIX = JmsFields.TEMPORARY;
     private static final String TOPICS = "amq.topic";
-    private static final String TOPIC_ADDRESS = "/topic/";
-    private static final String QUEUE_ADDRESS = "/queue/";
+    private static final String TOPIC_ADDRESS = JmsFields.TOPIC;
+    private static final String QUEUE_ADDRESS = JmsFields.QUEUE;
 
     public enum Kind {
         /** Declared at its first use. */
         QUEUE("", ""),
         TOPIC(TOPICS, ""),
-        TEMPORARY_QUEUE("", TEMPORARY_PREFIX + "queue:"),
+        TEMPORARY_QUEUE("", JmsFields.TEMPORARY_QUEUE),
         /** An empty exclusive queue says that it exists. */
-        TEMPORARY_TOPIC("amq.direct", TEMPORARY_PREFIX + "topic:"),
+        TEMPORARY_TOPIC("amq.direct", JmsFields.TEMPORARY_TOPIC),
         /** With the default exchange, a queue that must exist. */
         EXCHANGE("", "");
 

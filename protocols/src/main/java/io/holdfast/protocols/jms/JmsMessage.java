@@ -9,6 +9,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.QueueSettings;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads any message as one of JMS. See docs/formats/messages.md. No method fails, whatever another protocol has written. */
@@ -30,11 +32,10 @@ public record JmsMessage(BrokerMessage stored) {
     public static final String GROUP_SEQUENCE = "JMSXGroupSeq";
     public static final int PRIORITY_DEFAULT = 4;
 
-    /** Begins the names of the headers that are no properties of the application. */
-    public static final String OWN_PREFIX = "x-jms-";
+    static final String SENDER = JmsFields.PREFIX + "sender";
+    /** The history of a dead letter, as RabbitMQ writes it. */
+    private static final Pattern DEATH = Pattern.compile("x-death|x-(first|last)-death-.*");
 
-    static final String SENDER = OWN_PREFIX + "sender";
-    private static final String BODY = OWN_PREFIX + "body";
     private static final String ESCAPE = HeaderNames.JMS_ESCAPE_PREFIX;
     private static final String DELAY = "AMQ_SCHEDULED_DELAY";
     private static final int SHORT_BYTES_MAX = 255;
@@ -62,7 +63,7 @@ public record JmsMessage(BrokerMessage stored) {
     }
 
     public boolean isPersistent() {
-        return !"1".equals(stored.properties().text(MessageProperty.DELIVERY_MODE));
+        return JmsFields.isPersistent(stored);
     }
 
     public int priority() {
@@ -77,12 +78,27 @@ public record JmsMessage(BrokerMessage stored) {
 
     /** 0 for never, as for a dead letter. */
     public long expirationMs() {
-        return stored.properties().bytes(MessageProperty.EXPIRATION) == null ? 0 : number(HeaderNames.JMS_EXPIRATION);
+        return JmsFields.expirationMs(stored);
     }
 
     public @Nullable JmsDestination replyTo() {
         String address = text(MessageProperty.REPLY_TO);
         return address == null ? null : JmsDestination.ofAddress(address);
+    }
+
+    public boolean isDeadLetter() {
+        return stored.headers().containsKey(JmsFields.ORIGIN);
+    }
+
+    /** Null unless it has come to this source as a dead letter, or from a virtual topic. */
+    public @Nullable JmsDestination originalDestination(JmsDestination source) {
+        String address = header(JmsFields.ORIGIN);
+        if (address != null) {
+            return JmsDestination.ofAddress(address);
+        }
+        return source.virtualTopic() == null || stored.exchange().isEmpty()
+                ? null
+                : JmsDestination.Kind.TOPIC.named(stored.routingKey());
     }
 
     /** Those of the application, without the message group. */
@@ -91,9 +107,10 @@ public record JmsMessage(BrokerMessage stored) {
         stored.headers().forEach((name, value) -> {
             if (name.startsWith(ESCAPE) && !name.startsWith(ESCAPE + "amqp-")) {
                 properties.put(name.substring(ESCAPE.length()), value);
-            } else if (!name.startsWith(OWN_PREFIX)
+            } else if (!name.startsWith(JmsFields.PREFIX)
                     && !name.equals(HeaderNames.MESSAGE_GROUP)
-                    && !name.equals(GROUP_SEQUENCE)) {
+                    && !name.equals(GROUP_SEQUENCE)
+                    && !(isDeadLetter() && DEATH.matcher(name).matches())) {
                 properties.put(name, value);
             }
         });
@@ -103,10 +120,10 @@ public record JmsMessage(BrokerMessage stored) {
     public JmsBody bodyKind() {
         boolean isText = Strings.nullToEmpty(stored.properties().text(MessageProperty.CONTENT_TYPE))
                 .startsWith("text/");
-        JmsBody kind = Enums.getIfPresent(JmsBody.class, Ascii.toUpperCase(Strings.nullToEmpty(header(BODY))))
+        JmsBody kind = Enums.getIfPresent(JmsBody.class, Ascii.toUpperCase(Strings.nullToEmpty(header(JmsFields.BODY))))
                 .or(isText ? JmsBody.TEXT : JmsBody.BYTES);
         boolean fits = switch (kind) {
-            case TEXT -> stored.body().isValidUtf8();
+            case TEXT, TEXT_DATA -> stored.body().isValidUtf8();
             case NONE, NULL_TEXT -> stored.body().isEmpty();
             default -> true;
         };
@@ -125,7 +142,7 @@ public record JmsMessage(BrokerMessage stored) {
 
         public Builder(JmsBody kind, ByteString body, boolean isPersistent, int priority) {
             this.body = body;
-            header(BODY, TypedValues.of(Ascii.toLowerCase(kind.name())));
+            header(JmsFields.BODY, TypedValues.of(Ascii.toLowerCase(kind.name())));
             set(MessageProperty.CONTENT_TYPE, kind == JmsBody.TEXT ? "text/plain" : null);
             set(MessageProperty.DELIVERY_MODE, isPersistent ? "2" : "1");
             set(MessageProperty.PRIORITY, Integer.toString(priority));
@@ -180,7 +197,7 @@ public record JmsMessage(BrokerMessage stored) {
                 }
                 // An exchange would take these for routing keys.
                 case "CC", "BCC" -> header(ESCAPE + name, value);
-                default -> header(name.startsWith(OWN_PREFIX) ? ESCAPE + name : name, value);
+                default -> header(name.startsWith(JmsFields.PREFIX) ? ESCAPE + name : name, value);
             }
         }
 

@@ -84,7 +84,7 @@ public final class JmsTransaction {
                     if (results.contains(Published.NOT_STORED) || results.contains(Published.REJECTED)) {
                         throw Refusal.of(
                                         ErrorReason.ERROR_REASON_TOPIC_FULL,
-                                        "the transaction has committed, but a temporary queue or a subscriber had no room for one of its messages")
+                                        "the transaction has committed, but a temporary queue had no room for one of its messages")
                                 .withUnknownOutcome();
                     }
                 })

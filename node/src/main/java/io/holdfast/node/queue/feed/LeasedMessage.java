@@ -167,6 +167,11 @@ public final class LeasedMessage implements HeldMessage {
     }
 
     @Override
+    public void reject(String reason) {
+        settle(Verdict.REJECT, as(Outcome.OUTCOME_REJECT).setReason(reason));
+    }
+
+    @Override
     public void retryAfter(Duration delay) {
         settle(Verdict.REQUEUE, failure("its consumer put it back").setDelay(Durations.fromMillis(delay.toMillis())));
     }

@@ -164,11 +164,23 @@ final class ConsumerLink extends ServedLink implements JmsConsumer.Sink {
                 delivery.settle(Verdict.REQUEUE);
             }
         } else if (state instanceof TransactionalState transactional && transactional.getOutcome() != null) {
-            delivery.settle(verdict(transactional.getOutcome()));
+            settle(delivery, transactional.getOutcome());
         } else if (state instanceof Outcome outcome) {
-            delivery.settle(verdict(outcome));
+            settle(delivery, outcome);
         } else if (outgoing.isRemotelySettled()) {
-            delivery.settle(verdict(source.getDefaultOutcome()));
+            settle(delivery, source.getDefaultOutcome());
+        }
+    }
+
+    private static void settle(JmsDelivery delivery, @Nullable Outcome outcome) {
+        Verdict verdict = verdict(outcome);
+        if (verdict == Verdict.REJECT) {
+            delivery.reject(
+                    outcome instanceof Rejected rejected && rejected.getError() != null
+                            ? Objects.toString(rejected.getError().getDescription(), "")
+                            : "");
+        } else {
+            delivery.settle(verdict);
         }
     }
 

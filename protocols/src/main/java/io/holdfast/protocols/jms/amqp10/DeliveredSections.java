@@ -56,6 +56,12 @@ final class DeliveredSections {
     static ByteString of(JmsMessage message, JmsDestination source, int redeliveries) {
         Body body = body(message.bodyKind(), message.stored().body());
         Head head = kept(message).orElseGet(() -> translated(message, source.shownFor(message.stored()), body.kind));
+        if (source.kind() == JmsDestination.Kind.QUEUE && message.originalDestination(source) != null) {
+            readdress(head, source);
+        }
+        if (message.isDeadLetter()) {
+            head.bytes.remove(ApplicationProperties.class); // it has got more
+        }
         Header header = new Header()
                 .setDurable(message.isPersistent())
                 .setPriority((byte) message.priority())
@@ -75,6 +81,21 @@ final class DeliveredSections {
                 .concat(head.bytes.computeIfAbsent(ApplicationProperties.class, absent -> ofApplication(message)))
                 .concat(body.sections)
                 .concat(head.bytes.getOrDefault(Footer.class, ByteString.EMPTY));
+    }
+
+    /** The sender has named another destination than the queue that has the message now. */
+    private static void readdress(Head head, JmsDestination queue) {
+        head.properties.setTo(queue.key());
+        head.bytes.computeIfPresent(MessageAnnotations.class, (type, bytes) -> {
+            MessageAnnotations sent = (MessageAnnotations)
+                    AmqpValues.sections(bytes.toByteArray()).get(0).decode();
+            Map<Symbol, Object> annotations =
+                    new LinkedHashMap<>(Objects.requireNonNullElse(sent.getValue(), Map.of()));
+            return annotations.replace(SentSections.TO_KIND, (byte) Amqp10Addresses.ANNOTATED.indexOf(queue.kind()))
+                            == null
+                    ? bytes
+                    : AmqpValues.write(new MessageAnnotations(annotations));
+        });
     }
 
     /** Another protocol can write anything into that header, or copy it to another message. */
@@ -156,7 +177,7 @@ final class DeliveredSections {
             case TEXT -> new Body(kind, section(AmqpValue.DESCRIPTOR_CODE, EncodingCodes.STR32, bytes));
             case NULL_TEXT -> new Body(JmsBody.TEXT, AmqpValues.write(new AmqpValue<>(null)));
             case BINARY -> new Body(kind, section(AmqpValue.DESCRIPTOR_CODE, EncodingCodes.VBIN32, bytes));
-            case BYTES, OBJECT -> new Body(kind, section(Data.DESCRIPTOR_CODE, EncodingCodes.VBIN32, bytes));
+            case BYTES, OBJECT, TEXT_DATA -> new Body(kind, section(Data.DESCRIPTOR_CODE, EncodingCodes.VBIN32, bytes));
             case NONE -> new Body(kind, bytes);
             case AMQP, MAP, STREAM -> collection(kind, bytes);
         };

@@ -7,6 +7,7 @@ import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.protocols.jms.AmqpValues;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.apache.qpid.protonj2.codec.EncodingCodes;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** A message as a client of AMQP 1.0 has sent it. Its body is not decoded. Methods throw a {@link Refusal}. */
 final class SentSections {
     /** A header with the sections that other headers cannot express, in Base64. */
-    static final String KEPT = JmsMessage.OWN_PREFIX + "amqp-sections";
+    static final String KEPT = JmsFields.PREFIX + "amqp-sections";
 
     static final String SERIALIZED = "application/x-java-serialized-object";
     static final Symbol TO_KIND = Symbol.valueOf("x-opt-jms-dest");
@@ -47,6 +49,12 @@ final class SentSections {
     static final Symbol BODY_KIND = Symbol.valueOf("x-opt-jms-msg-type");
     private static final Symbol DELIVERY_TIME = Symbol.valueOf("x-opt-delivery-time");
     private static final Symbol DELIVERY_DELAY = Symbol.valueOf("x-opt-delivery-delay");
+
+    /** The content types that ActiveMQ takes for text. */
+    private static final Pattern TEXT_TYPE = Pattern.compile(
+            "(?i) *+(text/[^;]++|application/(xml-dtd|javascript|ecmascript|([^;]*\\+)?(xml|json))) *+(;.*+)?");
+
+    private static final Pattern OTHER_CHARSET = Pattern.compile("(?i); *+charset *+=(?!\"?utf-?8\\b)");
 
     private final List<Encoded> body = new ArrayList<>(1);
     private Header header = new Header();
@@ -158,13 +166,20 @@ final class SentSections {
         boolean isValue = body.get(0).type() == AmqpValue.class;
         return switch (body.get(0).value().byteAt(0)) {
             case EncodingCodes.STR8, EncodingCodes.STR32 -> JmsBody.TEXT;
-            case EncodingCodes.VBIN8, EncodingCodes.VBIN32 ->
-                isValue
-                        ? JmsBody.BINARY
-                        : SERIALIZED.equals(properties.getContentType()) ? JmsBody.OBJECT : JmsBody.BYTES;
+            case EncodingCodes.VBIN8, EncodingCodes.VBIN32 -> isValue ? JmsBody.BINARY : dataKind();
             case EncodingCodes.NULL -> isValue ? JmsBody.NULL_TEXT : JmsBody.AMQP;
             default -> JmsBody.AMQP;
         };
+    }
+
+    private JmsBody dataKind() {
+        String type = Strings.nullToEmpty(properties.getContentType());
+        if (type.equals(SERIALIZED)) {
+            return JmsBody.OBJECT;
+        }
+        return TEXT_TYPE.matcher(type).matches() && !OTHER_CHARSET.matcher(type).find()
+                ? JmsBody.TEXT_DATA
+                : JmsBody.BYTES;
     }
 
     private ByteString body(JmsBody kind) {

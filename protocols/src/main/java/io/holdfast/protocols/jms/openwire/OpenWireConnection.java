@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.Logins;
+import io.holdfast.node.gateway.Takeovers;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.jms.JmsContext;
 import io.holdfast.protocols.jms.JmsSession;
@@ -35,19 +36,25 @@ final class OpenWireConnection implements CommandConnection.Protocol {
     private static final long SILENCE_MS = 30_000;
     private static final long SILENCE_MS_MIN = 300;
     private static final int BEATS_PER_SILENCE = 3;
+    /** A silent node delays a reconnection so long. So does a refusal, because the client repeats its attempt at once. */
+    private static final Duration TAKEOVER_WAIT = Duration.ofSeconds(1);
+
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final CommandConnection connection;
     private final JmsContext shared;
+    private final Takeovers takeovers;
     private final BooleanSupplier isDraining;
     private final OpenWireOutput output;
     private @Nullable OpenWireSession session;
     private boolean isNegotiated;
     private int silentBeats;
 
-    OpenWireConnection(CommandConnection connection, JmsContext shared, BooleanSupplier isDraining) {
+    OpenWireConnection(
+            CommandConnection connection, JmsContext shared, Takeovers takeovers, BooleanSupplier isDraining) {
         this.connection = connection;
         this.shared = shared;
+        this.takeovers = takeovers;
         this.isDraining = isDraining;
         output = new OpenWireOutput(connection, shared.metrics().errors(), this::closed);
     }
@@ -112,8 +119,13 @@ final class OpenWireConnection implements CommandConnection.Protocol {
         isNegotiated = true;
         WireFormatInfo own = new WireFormatInfo();
         own.setVersion(OpenWireCodec.VERSION_MAX);
+        // A client checks the size of its frames only in the tight encoding.
         own.setMarshalledProperties(new ByteSequence(OpenWireValues.writeMap(Map.of(
                         "TcpNoDelayEnabled",
+                        true,
+                        "TightEncodingEnabled",
+                        true,
+                        "MaxFrameSizeEnabled",
                         true,
                         "MaxInactivityDuration",
                         SILENCE_MS,
@@ -125,7 +137,9 @@ final class OpenWireConnection implements CommandConnection.Protocol {
                         "Holdfast"))
                 .toByteArray()));
         output.send(own);
-        output.codec = new OpenWireCodec(Math.min(theirs.getVersion(), OpenWireCodec.VERSION_MAX));
+        output.codec = new OpenWireCodec(
+                Math.min(theirs.getVersion(), OpenWireCodec.VERSION_MAX),
+                Boolean.TRUE.equals(wishes.get("TightEncodingEnabled")));
         BrokerInfo broker = new BrokerInfo();
         broker.setBrokerName("holdfast-" + shared.gateway().catalog().nodeId());
         broker.setBrokerId(new BrokerId(broker.getBrokerName()));
@@ -170,7 +184,7 @@ final class OpenWireConnection implements CommandConnection.Protocol {
         CompletableFuture<Void> opened = refusal != null || isDraining.getAsBoolean()
                 ? CompletableFuture.failedFuture(refusal == null ? Refusal.stopping() : refusal)
                 : JmsSession.open(connection, shared, namespace, clientId, output::fail)
-                        .thenCompose(jms -> claim(jms)
+                        .thenCompose(jms -> takeOver(info, namespace, jms)
                                 .thenRunAsync(
                                         () -> session = new OpenWireSession(jms, output, shared.bodyBytesMax()),
                                         connection.loop()));
@@ -179,6 +193,28 @@ final class OpenWireConnection implements CommandConnection.Protocol {
                 output.close();
             }
         }));
+    }
+
+    /** As in ActiveMQ, the last connection with an id wins. The earlier one has the client id, the temporary destinations and messages. */
+    private CompletableFuture<Void> takeOver(ConnectionInfo info, String namespace, JmsSession jms) {
+        String id = OpenWireSession.checked(info.getConnectionId()).toString();
+        CompletableFuture<Void> ended =
+                info.isFailoverReconnect() ? takeovers.endEarlier(connection, namespace, id) : DONE;
+        takeovers.register(
+                connection,
+                namespace,
+                id,
+                () -> DONE.thenRunAsync(output::close, connection.loop())
+                        .thenComposeAsync(ok -> jms.close(), connection.loop()));
+        if (!info.isFailoverReconnect()) {
+            return claim(jms);
+        }
+        CompletableFuture<Void> waited = new CompletableFuture<>();
+        connection.schedule(TAKEOVER_WAIT, () -> waited.complete(null));
+        return CompletableFuture.anyOf(ended, waited)
+                .thenCompose(ok -> claim(jms))
+                .exceptionallyCompose(
+                        tooEarly -> CompletableFuture.allOf(ended, waited).thenCompose(ok -> claim(jms)));
     }
 
     private static CompletableFuture<Void> claim(JmsSession jms) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenWireConsumer implements JmsConsumer.Sink {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
     private static final long PULL_MS_MAX = TimeUnit.DAYS.toMillis(365);
+    private static final String POLICY = "RedeliveryPolicy";
 
     /** @param id the hash of the message's id */
     private record Sent(long id, JmsDelivery delivery) {}
@@ -199,12 +201,24 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
         for (Sent one : messages) {
             if (transaction != null) {
                 transaction.accept(one.delivery);
+            } else if (ack.isPoisonAck() || ack.isExpiredAck()) {
+                one.delivery.reject(cause(ack));
             } else {
-                one.delivery.settle(ack.isPoisonAck() || ack.isExpiredAck() ? Verdict.REJECT : Verdict.ACCEPT);
+                one.delivery.settle(Verdict.ACCEPT);
             }
         }
         updateCredit();
         return true;
+    }
+
+    /** A queue keeps only the start of a reason. The settings of the client's policy would displace the listener's exception. */
+    private static String cause(MessageAck ack) {
+        String text = ack.getPoisonCause() == null
+                ? ""
+                : Objects.toString(ack.getPoisonCause().getMessage(), "");
+        int from = text.indexOf(POLICY + " {");
+        int until = text.indexOf('}', from);
+        return from < 0 || until < 0 ? text : text.substring(0, from + POLICY.length()) + text.substring(until + 1);
     }
 
     /** The deliveries of an earlier connection can have come in another order. A range of them counts only if its size still fits. */

@@ -154,6 +154,9 @@ final class OpenWireMessages {
         message.setProducerId(message.getMessageId().getProducerId());
         message.setDestination(Optional.ofNullable(destination(source.shownFor(stored.stored())))
                 .orElseGet(() -> destination(source)));
+        message.setOriginalDestination(Optional.ofNullable(stored.originalDestination(source))
+                .map(OpenWireMessages::destination)
+                .orElse(null));
         message.setReplyTo(Optional.ofNullable(stored.replyTo())
                 .map(OpenWireMessages::destination)
                 .orElse(null));
@@ -198,7 +201,8 @@ final class OpenWireMessages {
 
     private static Outgoing body(JmsBody kind, ByteString body) {
         return switch (kind) {
-            case TEXT -> new Outgoing(new ActiveMQTextMessage(), CONVERTED.of(body, OpenWireValues::writeText));
+            case TEXT, TEXT_DATA ->
+                new Outgoing(new ActiveMQTextMessage(), CONVERTED.of(body, OpenWireValues::writeText));
             case NULL_TEXT -> new Outgoing(new ActiveMQTextMessage(), body);
             case BYTES, BINARY -> new Outgoing(new ActiveMQBytesMessage(), body);
             case NONE -> new Outgoing(new ActiveMQMessage(), body);

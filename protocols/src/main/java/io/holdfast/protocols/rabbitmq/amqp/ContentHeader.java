@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.amqp;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.v1.TypedValue;
@@ -78,7 +79,7 @@ record ContentHeader(long bodyBytes, MessageProperties properties, Map<String, T
         int flags = HEADERS_FLAG;
         for (MessageProperty property : PROPERTIES) {
             if (property == AFTER_HEADERS) {
-                FieldTables.write(out, message.headers());
+                FieldTables.write(out, JmsFields.shownToOthers(message.headers()));
             }
             ByteString value = message.properties().bytes(property);
             if (value != null && writeValue(property, value, out)) {

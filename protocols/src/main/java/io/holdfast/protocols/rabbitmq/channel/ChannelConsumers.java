@@ -149,7 +149,9 @@ final class ChannelConsumers implements OpenCall {
                 .thenCompose(source -> all.browse(context, source.queue(), token, messagesMax)
                         .thenApply(page -> new BrowsedPage(
                                 page.messages().stream()
-                                        .map(one -> HeldMessages.shown(one, source.hidesUserId()))
+                                        .map(one -> new BrowsedPage.Entry(
+                                                HeldMessages.shown(one.message(), source.hidesUserId()),
+                                                one.deliveryCount()))
                                         .toList(),
                                 page.next())));
     }

@@ -121,6 +121,12 @@ final class HeldMessages {
         }
 
         @Override
+        public void reject(String reason) {
+            inQueue.reject(reason);
+            settled(this);
+        }
+
+        @Override
         public void retryAfter(Duration delay) {
             inQueue.retryAfter(delay);
             settled(this);

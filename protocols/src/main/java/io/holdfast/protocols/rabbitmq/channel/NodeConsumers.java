@@ -75,9 +75,11 @@ public final class NodeConsumers implements AutoCloseable {
                 .thenApply(page -> new BrowsedPage(
                         page.getRecordsList().stream()
                                 .filter(QueuedRecord::hasRecord)
-                                .map(one -> MessageRecords.toMessage(
-                                        one.getRecord().getRecord(),
-                                        queue.getDeclaration().getName()))
+                                .map(one -> new BrowsedPage.Entry(
+                                        MessageRecords.toMessage(
+                                                one.getRecord().getRecord(),
+                                                queue.getDeclaration().getName()),
+                                        BrowsedPage.deliveryCount(one)))
                                 .toList(),
                         page.getNextPageToken()));
     }

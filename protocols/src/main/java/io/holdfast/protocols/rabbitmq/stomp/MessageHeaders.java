@@ -6,10 +6,12 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.IgnoredArguments;
+import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.message.TypedValues;
+import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.TypedValue;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -71,6 +73,26 @@ final class MessageHeaders {
         return new BrokerMessage(destination.exchange(), destination.key(), properties.build(), headers, send.body());
     }
 
+    /** Adds what ActiveMQ derives from a frame for clients of JMS. A message of JMS that a client passes on has all that already. */
+    static BrokerMessage withJmsFields(BrokerMessage message, StompFrame send, long nowMs) {
+        if (send.has(JmsFields.BODY)) {
+            return message;
+        }
+        String type = send.text("amq-msg-type");
+        boolean isText = type == null ? !send.has("content-length") : Ascii.equalsIgnoreCase(type, "text");
+        Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
+        headers.put(JmsFields.OF_STOMP, TypedValues.of("1"));
+        headers.put(JmsFields.BODY, TypedValues.of(isText ? "text" : "bytes"));
+        headers.put(
+                HeaderNames.JMS_TIMESTAMP,
+                TypedValues.of(Objects.requireNonNullElse(send.text("timestamp"), Long.toString(nowMs))));
+        Long ttl = timeToLive(send, nowMs);
+        if (ttl != null) {
+            headers.put(HeaderNames.JMS_EXPIRATION, TypedValues.of(nowMs + ttl));
+        }
+        return message.withHeaders(headers);
+    }
+
     /** From ActiveMQ's header, which has a point in time. */
     private static @Nullable Long timeToLive(StompFrame send, long nowMs) {
         ByteString header = send.headers().get("expires");
@@ -125,7 +147,7 @@ final class MessageHeaders {
                 default -> frame.header(name, value);
             }
         });
-        message.headers().forEach((name, value) -> {
+        JmsFields.shownToOthers(message.headers()).forEach((name, value) -> {
             MessageProperty property = BY_HEADER.get(name);
             if (OF_MESSAGE.contains(name.strip()) || (property != null && properties.bytes(property) != null)) {
                 return;

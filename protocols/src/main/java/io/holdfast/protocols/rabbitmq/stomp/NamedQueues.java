@@ -1,6 +1,8 @@
 package io.holdfast.protocols.rabbitmq.stomp;
 
+import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.request.Errors;
+import io.holdfast.record.QueuePurpose;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueDeclaration;
 import java.util.Set;
@@ -28,7 +30,14 @@ final class NamedQueues {
         if (declared.size() >= REMEMBERED_MAX) {
             declared.clear();
         }
-        return context.declarations().declareQueue(declaration).handle((queue, failure) -> {
+        boolean isForJms = context.servesJms()
+                && QueueHeaders.isPlain(declaration)
+                && !context.view().hasQueue(destination.key());
+        CompletableFuture<?> done = isForJms
+                ? ActiveMqQueues.declareDurable(
+                        context.declarations(), context.view(), destination.key(), QueuePurpose.QUEUE)
+                : context.declarations().declareQueue(declaration);
+        return done.handle((queue, failure) -> {
             if (failure != null && !(QueueHeaders.isPlain(declaration) && isMismatch(failure))) {
                 throw StompError.of(failure);
             }

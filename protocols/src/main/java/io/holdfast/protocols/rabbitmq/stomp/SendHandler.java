@@ -27,8 +27,10 @@ final class SendHandler {
     /** Completes when the message is stored, or is a part of the transaction. */
     CompletableFuture<Void> send(StompFrame frame, @Nullable Transaction transaction) {
         StompDestination destination = StompDestination.of(frame);
+        long nowMs = WallClock.millis();
+        BrokerMessage sent = MessageHeaders.toMessage(frame, destination, nowMs);
         BrokerMessage message =
-                addressed(MessageHeaders.toMessage(frame, destination, WallClock.millis()), destination);
+                addressed(context.servesJms() ? MessageHeaders.withJmsFields(sent, frame, nowMs) : sent, destination);
         StompDestination replies = tempQueueForReplies(frame);
         CompletableFuture<Void> ready = destination.kind() == Kind.QUEUE && !queues.isDeclared(destination)
                 ? queues.declare(frame, destination)

@@ -197,7 +197,8 @@ final class StompConnection implements CommandConnection.Protocol {
                 opened.view(),
                 opened.newChannel(connection.consumers()),
                 new UnackedMessages(id),
-                shared.metrics());
+                shared.metrics(),
+                shared.servesJms());
         broker = opened;
         session = new StompSession(context, opened, memory, login.clientId());
         parser.connected(login.version(), shared.bodyBytesMax());

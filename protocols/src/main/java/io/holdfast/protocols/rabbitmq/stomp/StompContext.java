@@ -18,7 +18,8 @@ record StompContext(
         DeclaredView view,
         BrokerChannel channel,
         UnackedMessages unsettled,
-        GatewayMetrics metrics)
+        GatewayMetrics metrics,
+        boolean servesJms)
         implements Executor {
     @Override
     public void execute(Runnable task) {

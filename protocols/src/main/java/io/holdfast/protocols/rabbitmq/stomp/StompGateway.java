@@ -23,15 +23,22 @@ public final class StompGateway implements CommandGateway {
      * What all connections share.
      *
      * @param bodyBytesMax no queue takes a larger body; the broker checks the exact limit
+     * @param servesJms whether the node serves OpenWire. Queues and messages of STOMP then follow ActiveMQ where clients of JMS notice it
      */
-    record Shared(BrokerSession.Opener broker, int bodyBytesMax, ContentMemory memory, GatewayMetrics metrics) {}
+    record Shared(
+            BrokerSession.Opener broker,
+            int bodyBytesMax,
+            ContentMemory memory,
+            GatewayMetrics metrics,
+            boolean servesJms) {}
 
     public StompGateway(GatewayContext gateway, BrokerSession.Opener broker, ContentMemory memory) {
         this(new Shared(
                 broker,
                 gateway.config().limits().bodyBytesMax(),
                 memory,
-                gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway())));
+                gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway()),
+                gateway.config().gatewayPort(Setting.LISTEN_OPENWIRE_PORT.gateway()) > 0));
     }
 
     StompGateway(Shared shared) {

@@ -1,6 +1,7 @@
 package io.holdfast.protocols.rabbitmq.stomp;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerDeclarations.Declared;
 import io.holdfast.node.message.MessageSelector;
 import io.holdfast.protocols.rabbitmq.stomp.StompDestination.Kind;
@@ -81,10 +82,19 @@ final class StompSubscriptions {
     private CompletableFuture<String> boundQueue(
             StompFrame frame, StompDestination destination, MessageSelector selector) {
         QueueDeclaration declaration = QueueHeaders.ofSubscription(frame, destination, clientId);
+        boolean isAsInJms = context.servesJms()
+                && destination.kind() == StompDestination.Kind.TOPIC
+                && declaration.getExclusive()
+                && declaration.getArgumentsCount() == 0;
         boolean isNamedHere =
                 !declaration.getName().isEmpty() && !declaration.getName().equals(frame.text("x-queue-name"));
         return context.declarations()
-                .declareQueue(declaration, isNamedHere ? QueuePurpose.SUBSCRIPTION : QueuePurpose.QUEUE)
+                .declareQueue(
+                        isAsInJms
+                                ? ActiveMqQueues.ofSubscriber(declaration.toBuilder())
+                                        .build()
+                                : declaration,
+                        isNamedHere ? QueuePurpose.SUBSCRIPTION : QueuePurpose.QUEUE)
                 .thenApply(Declared::name)
                 .thenCompose(queue -> declaration.getExclusive()
                         ? CompletableFuture.completedFuture(queue)

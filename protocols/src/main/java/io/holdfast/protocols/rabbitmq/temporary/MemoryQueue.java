@@ -5,6 +5,7 @@ import com.google.common.primitives.Ints;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.queue.StickyKeys;
+import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.ConsumerSelector;
 import io.holdfast.node.message.HeldMessage;
@@ -75,7 +76,7 @@ final class MemoryQueue implements QueueAccess {
         clock = node.clock();
         memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
         deadLetters = new PendingDeadLetters(declaration, settings, memory, node);
-        contents = new QueueContents(settings, memory, deadLetters);
+        contents = new QueueContents(settings, ActiveMqQueues.isSubscription(declaration), memory, deadLetters);
         groups = new MessageGroups<>(contents::restartSearches);
         isSingleActive = settings.isSingleActiveConsumer();
         subscribers.setSingleActive(isSingleActive);
@@ -139,8 +140,8 @@ final class MemoryQueue implements QueueAccess {
 
     @Override
     public CompletableFuture<Optional<Browsed>> peek(long from) {
-        return step(now -> CompletableFuture.completedFuture(
-                Optional.ofNullable(contents.peek(from)).map(entry -> new Browsed(entry.position(), entry.message))));
+        return step(now -> CompletableFuture.completedFuture(Optional.ofNullable(contents.peek(from))
+                .map(entry -> new Browsed(entry.position(), entry.message, entry.deliveries + 1))));
     }
 
     @Override
@@ -297,8 +298,8 @@ final class MemoryQueue implements QueueAccess {
 
         Subscriber(Sink sink, MessageSelector selector, int room) {
             this.selector = selector;
-            this.search = new ReadyMessages.Search(entry ->
-                    selector.matches(entry.message) && (isSingleActive || groups.mayGet(this, selector, entry.key)));
+            this.search = new ReadyMessages.Search(entry -> selector.matches(entry.message, entry.deliveries + 1)
+                    && (isSingleActive || groups.mayGet(this, selector, entry.key)));
             this.sink = sink;
             this.room = room;
         }

@@ -32,5 +32,5 @@ interface QueueAccess {
     /** The first ready message from this position on, which stays in the queue. */
     CompletableFuture<Optional<Browsed>> peek(long from);
 
-    record Browsed(long position, BrokerMessage message) {}
+    record Browsed(long position, BrokerMessage message, int deliveryCount) {}
 }

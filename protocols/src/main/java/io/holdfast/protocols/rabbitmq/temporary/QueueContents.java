@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueContents {
     private final QueueSettings settings;
+    private final boolean dropsOldest;
     private final QueueMemory.Share memory;
     private final PendingDeadLetters deadLetters;
     private final ReadyMessages ready = new ReadyMessages();
@@ -33,8 +34,11 @@ final class QueueContents {
     private long held;
     private long heldSmallBytes;
 
-    QueueContents(QueueSettings settings, QueueMemory.Share memory, PendingDeadLetters deadLetters) {
+    /** @param dropsOldest whether ready messages make room for a new one when no memory is left */
+    QueueContents(
+            QueueSettings settings, boolean dropsOldest, QueueMemory.Share memory, PendingDeadLetters deadLetters) {
         this.settings = settings;
+        this.dropsOldest = dropsOldest;
         this.memory = memory;
         this.deadLetters = deadLetters;
     }
@@ -47,9 +51,13 @@ final class QueueContents {
     boolean add(BrokerMessage message, Duration delay, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
         QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare());
-        if (!memory.take(entry)) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_OVERLOADED, "consume messages: the temporary queue has no memory left");
+        while (!memory.take(entry)) {
+            if (!dropsOldest || ready.isEmpty()) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_OVERLOADED,
+                        "consume messages: the temporary queue has no memory left");
+            }
+            memory.giveBack(ready.takeNext());
         }
         if (delay.toMillis() <= 0) {
             return admit(entry, expiry, now);

@@ -76,7 +76,8 @@ final class RemoteQueue implements QueueAccess {
                 .thenApply(answer -> answer.hasPeeked()
                         ? Optional.of(new Browsed(
                                 answer.getPeeked().getHold(),
-                                LinkMessages.read(answer.getPeeked().getMessage())))
+                                LinkMessages.read(answer.getPeeked().getMessage()),
+                                Math.max(1, answer.getPeeked().getDeliveryCount())))
                         : Optional.empty());
     }
 

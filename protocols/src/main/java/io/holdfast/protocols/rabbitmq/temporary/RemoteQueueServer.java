@@ -113,6 +113,7 @@ final class RemoteQueueServer extends PeerStream<TemporaryEvent> {
                         queue -> queue.peek(call.getPeek().getFrom()),
                         (event, found) -> found.ifPresent(one -> event.getPeekedBuilder()
                                 .setHold(one.position())
+                                .setDeliveryCount(one.deliveryCount())
                                 .setMessage(LinkMessages.write(one.message()))));
             case COUNT -> onQueue(call, queue -> queue.counts(call.getCount()), TemporaryEvent.Builder::setCounts);
             case PURGE -> onQueue(call, QueueAccess::purge, TemporaryEvent.Builder::setPurged);

@@ -2,6 +2,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.BrowsedPage;
 import io.holdfast.node.message.ConsumerOptions;
@@ -56,7 +57,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         REFUSED,
         /** The queue has no memory left, or its node did not answer in time. */
         NO_ROOM,
-        /** The queue no longer exists. */
+        /** The queue no longer exists, or its subscriber may miss messages and has missed this one. */
         GONE
     }
 
@@ -89,6 +90,16 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
 
     /** The future never fails. It completes up to a second late while the queue fills up faster than its consumers empty it. */
     public CompletableFuture<Added> add(DeclaredQueue queue, BrokerMessage message, Duration delay) {
+        if (!ActiveMqQueues.isSubscription(queue.getDeclaration())) {
+            return offer(queue, message, delay);
+        }
+        int host = queue.getTemporary().getNodeId();
+        return host != state.nodeId() && state.isDown(host)
+                ? CompletableFuture.completedFuture(Added.GONE)
+                : offer(queue, message, delay).thenApply(added -> added == Added.NO_ROOM ? Added.GONE : added);
+    }
+
+    private CompletableFuture<Added> offer(DeclaredQueue queue, BrokerMessage message, Duration delay) {
         return on(queue, access -> access.add(message, delay)).handle((isStored, failure) -> {
             if (failure == null) {
                 // The nodes of feature level 2 give this answer for a lack of memory too.
@@ -144,7 +155,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     public CompletableFuture<BrowsedPage> browse(DeclaredQueue queue, String token) {
         return on(queue, access -> access.peek(token.isEmpty() ? 0 : Long.parseLong(token)))
                 .thenApply(found -> new BrowsedPage(
-                        found.map(QueueAccess.Browsed::message).stream().toList(),
+                        found.map(one -> new BrowsedPage.Entry(one.message(), one.deliveryCount())).stream()
+                                .toList(),
                         found.map(one -> Long.toString(one.position() + 1)).orElse("")));
     }
 

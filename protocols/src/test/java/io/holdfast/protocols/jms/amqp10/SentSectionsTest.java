@@ -1,8 +1,13 @@
 package io.holdfast.protocols.jms.amqp10;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.holdfast.protocols.DamagedInputs;
 import io.holdfast.protocols.jms.AmqpValues;
+import io.holdfast.protocols.jms.JmsBody;
+import io.holdfast.protocols.jms.JmsMessage;
+import io.holdfast.protocols.jms.StoredMessages;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -14,6 +19,8 @@ import org.apache.qpid.protonj2.types.messaging.Header;
 import org.apache.qpid.protonj2.types.messaging.MessageAnnotations;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SentSectionsTest {
     private static byte[] message(Object body) {
@@ -39,5 +46,27 @@ class SentSectionsTest {
                 message(new AmqpValue<>("text")),
                 message(new Data(new byte[3])),
                 message(new AmqpValue<>(Map.of("sizes", List.of(1, "two")))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "text/plain, 7b7d, TEXT_DATA",
+        "Application/JSON; charset=\"UTF-8\", 7b7d, TEXT_DATA",
+        "application/atom+xml, 7b7d, TEXT_DATA",
+        "text/plain;charset=utf-16, 7b7d, BYTES",
+        "text/plain, ff, BYTES",
+        "application/jsonl, 7b7d, BYTES",
+        ", 7b7d, BYTES"
+    })
+    void shouldTakeDataForTextByItsContentType(String type, String hex, JmsBody kind) {
+        ByteString sent = AmqpValues.write(new Properties().setContentType(type).setSubject("s"))
+                .concat(AmqpValues.write(new Data(ByteString.fromHex(hex).toByteArray())));
+
+        JmsMessage stored = StoredMessages.of(new SentSections(sent.toByteArray()).toJms());
+
+        assertThat(stored.bodyKind()).isEqualTo(kind);
+        assertThat(AmqpValues.sections(
+                        DeliveredSections.of(stored, StoredMessages.QUEUE, 0).toByteArray()))
+                .anyMatch(section -> section.type() == Data.class);
     }
 }

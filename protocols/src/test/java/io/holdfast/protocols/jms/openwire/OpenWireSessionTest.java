@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.Takeovers;
 import io.holdfast.node.message.BrokerDeclarations;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.BrowsedPage;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Dialogues with a broker that answers when the test says so. */
 class OpenWireSessionTest {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    private static final BrowsedPage.Entry BROWSED = new BrowsedPage.Entry(BrokerMessage.EMPTY, 1);
 
     private final EmbeddedGateways node = new EmbeddedGateways(false);
     private final ScriptedBroker broker = new ScriptedBroker();
@@ -76,11 +78,13 @@ class OpenWireSessionTest {
         channel.freezeTime();
         node.connectCommands(
                 channel,
-                new OpenWireGateway(new JmsContext(
-                        context,
-                        (contexts, namespace, revoked) -> CompletableFuture.completedFuture(broker.session),
-                        new ContentMemory(MemoryShare.of(1 << 20)),
-                        context.newMetrics("openwire"))));
+                new OpenWireGateway(
+                        new JmsContext(
+                                context,
+                                (contexts, namespace, revoked) -> CompletableFuture.completedFuture(broker.session),
+                                new ContentMemory(MemoryShare.of(1 << 20)),
+                                context.newMetrics("openwire")),
+                        new Takeovers(node.node)));
         WireFormatInfo format = new WireFormatInfo();
         format.setVersion(OpenWireCodec.VERSION_MAX);
         say(format);
@@ -133,8 +137,7 @@ class OpenWireSessionTest {
         consumer.setBrowser(true);
         consumer.setPrefetchSize(10);
         say(consumer);
-        assertThat(complete(new BrowsedPage(List.of(BrokerMessage.EMPTY), "second")))
-                .hasSize(1);
+        assertThat(complete(new BrowsedPage(List.of(BROWSED), "second"))).hasSize(1);
 
         broker.lastRequest().completeExceptionally(Refusal.of(reason, "try again"));
         assertThat(read()).isEmpty();
@@ -143,7 +146,7 @@ class OpenWireSessionTest {
         read();
 
         assertThat(broker.calls).containsExactly("browse ", "browse second", "browse second");
-        assertThat(complete(new BrowsedPage(List.of(BrokerMessage.EMPTY), "")))
+        assertThat(complete(new BrowsedPage(List.of(BROWSED), "")))
                 .map(command -> ((MessageDispatch) command).getMessage() != null)
                 .containsExactly(true, false);
     }
@@ -209,7 +212,7 @@ class OpenWireSessionTest {
         consumer.setBrowser(true);
         consumer.setPrefetchSize(10);
         say(consumer);
-        complete(new BrowsedPage(List.of(BrokerMessage.EMPTY), "second"));
+        complete(new BrowsedPage(List.of(BROWSED), "second"));
 
         assertThat(refuse("revoked"))
                 .hasExactlyElementsOfTypes(ConnectionError.class, MessageDispatch.class, ConsumerControl.class);

@@ -56,7 +56,8 @@ class StompConnectionTest {
             },
             1 << 20,
             memory,
-            metrics));
+            metrics,
+            false));
     private String session = "";
 
     @BeforeEach

@@ -1,0 +1,80 @@
+package io.holdfast.node.gateway;
+
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.internal.v1.EndConnectionRequest;
+import io.holdfast.internal.v1.EndConnectionResponse;
+import io.holdfast.internal.v1.TakeoverServiceGrpc;
+import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.NodeContext;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Lets a client that has connected again end its earlier connection, whose node may not have noticed the break. Only the same user can do
+ * that. In memory only; any thread.
+ */
+public final class Takeovers {
+    private static final Duration NODE_WAIT = Duration.ofSeconds(15);
+
+    private static final EndConnectionResponse ENDED = EndConnectionResponse.getDefaultInstance();
+
+    private final NodeContext node;
+    private final Map<EndConnectionRequest, Supplier<CompletableFuture<?>>> open = new ConcurrentHashMap<>();
+
+    public Takeovers(NodeContext node) {
+        this.node = node;
+    }
+
+    public ApiService service() {
+        return ApiService.of(TakeoverServiceGrpc.getServiceDescriptor())
+                .unary(TakeoverServiceGrpc.getEndConnectionMethod(), (context, request) -> endHere(request))
+                .build();
+    }
+
+    /** @param end closes the connection, and completes when it has given back all that it holds */
+    public void register(
+            CommandConnection connection, String namespace, String id, Supplier<CompletableFuture<?>> end) {
+        EndConnectionRequest key = key(connection, namespace, id);
+        open.put(key, end);
+        connection.socket().closed().thenRun(() -> open.remove(key, end));
+    }
+
+    /** Completes when the nodes that answer have ended the connections with this id. It never fails. */
+    public CompletableFuture<Void> endEarlier(CommandConnection connection, String namespace, String id) {
+        EndConnectionRequest key = key(connection, namespace, id);
+        return CompletableFuture.allOf(node.state().image().nodes().keySet().stream()
+                        .filter(other -> !node.state().isDown(other))
+                        .map(other -> FutureFailures.caught(() -> endOn(other, key)))
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(endsByItsTimeout -> null);
+    }
+
+    private static EndConnectionRequest key(CommandConnection connection, String namespace, String id) {
+        return EndConnectionRequest.newBuilder()
+                .setUser(connection.context().principal().toString())
+                .setNamespace(namespace)
+                .setId(id)
+                .build();
+    }
+
+    private CompletableFuture<EndConnectionResponse> endOn(int nodeId, EndConnectionRequest key) {
+        return node.forwarder()
+                .runOn(
+                        node.ownRequest(),
+                        nodeId,
+                        () -> endHere(key),
+                        other -> TakeoverServiceGrpc.newFutureStub(other)
+                                .withDeadlineAfter(NODE_WAIT)
+                                .endConnection(key));
+    }
+
+    private CompletableFuture<EndConnectionResponse> endHere(EndConnectionRequest key) {
+        Supplier<CompletableFuture<?>> end = open.remove(key);
+        return end == null
+                ? CompletableFuture.completedFuture(ENDED)
+                : end.get().thenApply(ok -> ENDED);
+    }
+}
