@@ -586,7 +586,7 @@
           <configuration>
             <!-- These tests measure times, so each needs the machine for itself. -->
             <forkCount>1</forkCount>
-            <systemPropertyVariables><holdfast.rounds>6</holdfast.rounds></systemPropertyVariables>
+            <systemPropertyVariables><holdfast.rounds>6</holdfast.rounds><holdfast.check-scripts>true</holdfast.check-scripts></systemPropertyVariables>
           </configuration>
         </plugin>
       </plugins></pluginManagement></build>

@@ -26,19 +26,19 @@ class AmqpScriptsIT {
     @Test
     @Tag("slow")
     void shouldServeCelery() throws Exception {
-        runOnBoth(python("celery"));
+        runOnServers(python("celery"));
     }
 
     @Test
     void shouldServePika() throws Exception {
-        runOnBoth(python("pika"));
+        runOnServers(python("pika"));
     }
 
     @Test
     void shouldServeAmqplib() throws Exception {
         assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/compat/amqp/clients");
 
-        runOnBoth(List.of("node", PROGRAMS.resolve("amqplib.mjs").toString()));
+        runOnServers(List.of("node", PROGRAMS.resolve("amqplib.mjs").toString()));
     }
 
     private List<String> python(String library) throws Exception {
@@ -50,9 +50,11 @@ class AmqpScriptsIT {
         return List.of(PYTHON, "-B", PROGRAMS.resolve(library + "_client.py").toString());
     }
 
-    private void runOnBoth(List<String> program) throws Exception {
-        try (RabbitServer rabbit = RabbitServer.start(folder)) {
-            run(program, rabbit.address(), rabbit.address());
+    private void runOnServers(List<String> program) throws Exception {
+        if (RabbitServer.CHECKS_SCRIPTS) {
+            try (RabbitServer rabbit = RabbitServer.start(folder)) {
+                run(program, rabbit.address(), rabbit.address());
+            }
         }
         try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP))) {
             try (HoldfastClient client = cluster.connect()) {

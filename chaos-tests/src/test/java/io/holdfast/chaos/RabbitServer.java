@@ -10,6 +10,13 @@ import java.util.Map;
 
 /** RabbitMQ with its default settings, on free ports of 127.0.0.1. A test is skipped if it is not installed. */
 record RabbitServer(StartedProgram names, StartedProgram server, int port) implements AutoCloseable {
+    /**
+     * Whether the clients' scripts also run on RabbitMQ. That checks the scripts and not Holdfast, so only a class that is run by its name,
+     * and the long tests, do it.
+     */
+    static final boolean CHECKS_SCRIPTS =
+            System.getProperty("it.test") != null || Boolean.getBoolean("holdfast.check-scripts");
+
     private static final String NEED = "apt-get install rabbitmq-server";
     /** The script on the PATH changes the user, and works only for root. */
     private static final Path SCRIPT = Path.of("/usr/lib/rabbitmq/bin/rabbitmq-server");
@@ -36,7 +43,10 @@ record RabbitServer(StartedProgram names, StartedProgram server, int port) imple
         variables.put("RABBITMQ_NODE_IP_ADDRESS", "127.0.0.1");
         variables.put("RABBITMQ_NODE_PORT", Integer.toString(port));
         variables.put("RABBITMQ_DIST_PORT", Integer.toString(FreePort.find()));
-        variables.put("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "-kernel inet_dist_use_interface {127,0,0,1}");
+        // Without these options, idle schedulers spin, and take the processors from other tests.
+        variables.put(
+                "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
+                "+S 1 +sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {127,0,0,1}");
         variables.put("RABBITMQ_LOGS", "-");
         variables.put("RABBITMQ_ENABLED_PLUGINS_FILE", home.resolve("plugins").toString());
         for (String name : List.of("MNESIA_BASE", "LOG_BASE", "CONFIG_FILE", "CONF_ENV_FILE", "ADVANCED_CONFIG_FILE")) {

@@ -25,7 +25,7 @@ class StompClientsIT {
     @Test
     @Tag("slow")
     void shouldServeSpringsRelay() throws IOException {
-        runOnBoth((tcp, web) ->
+        runOnServers((tcp, web) ->
                 StartedProgram.builtJava(PROGRAMS, "SpringRelay", tcp.getHost(), Integer.toString(tcp.getPort())));
     }
 
@@ -33,22 +33,25 @@ class StompClientsIT {
     void shouldServeStompJs() throws IOException {
         assumeTrue(Files.exists(PROGRAMS.resolve("node_modules")), "needs npm ci in chaos-tests/compat/stomp/clients");
 
-        runOnBoth((tcp, web) -> List.of("node", PROGRAMS.resolve("stompjs.mjs").toString(), web));
+        runOnServers(
+                (tcp, web) -> List.of("node", PROGRAMS.resolve("stompjs.mjs").toString(), web));
     }
 
     /** @param command for the address of STOMP and the URL of WebSocket */
-    private void runOnBoth(BiFunction<HostAndPort, String, List<String>> command) throws IOException {
-        int tcp = FreePort.find();
-        int web = FreePort.find();
-        try (RabbitServer rabbit = RabbitServer.start(
-                folder,
-                List.of("rabbitmq_stomp", "rabbitmq_web_stomp"),
-                List.of(
-                        "stomp.listeners.tcp.1 = 127.0.0.1:" + tcp,
-                        "web_stomp.tcp.ip = 127.0.0.1",
-                        "web_stomp.tcp.port = " + web))) {
-            rabbit.address();
-            run(command.apply(HostAndPort.fromParts("127.0.0.1", tcp), "ws://127.0.0.1:" + web + "/ws"));
+    private void runOnServers(BiFunction<HostAndPort, String, List<String>> command) throws IOException {
+        if (RabbitServer.CHECKS_SCRIPTS) {
+            int tcp = FreePort.find();
+            int web = FreePort.find();
+            try (RabbitServer rabbit = RabbitServer.start(
+                    folder,
+                    List.of("rabbitmq_stomp", "rabbitmq_web_stomp"),
+                    List.of(
+                            "stomp.listeners.tcp.1 = 127.0.0.1:" + tcp,
+                            "web_stomp.tcp.ip = 127.0.0.1",
+                            "web_stomp.tcp.port = " + web))) {
+                rabbit.address();
+                run(command.apply(HostAndPort.fromParts("127.0.0.1", tcp), "ws://127.0.0.1:" + web + "/ws"));
+            }
         }
         try (EmbeddedCluster cluster = EmbeddedCluster.startWith(1, List.of(RunningCluster.STOMP))) {
             String url = cluster.httpUrl(1).replaceFirst("^http", "ws") + "/ws";
