@@ -41,6 +41,9 @@ public final class HeaderNames {
     /** Records with the same value go to one consumer of a queue, in their order. */
     public static final String MESSAGE_GROUP = "JMSXGroupID";
 
+    /** The number of a message in its group. */
+    public static final String GROUP_SEQUENCE = "JMSXGroupSeq";
+
     /** JMSTimestamp: milliseconds since 1970, in decimal. */
     public static final String JMS_TIMESTAMP = "x-jms-timestamp";
 

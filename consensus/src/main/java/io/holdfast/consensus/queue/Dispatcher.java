@@ -32,7 +32,7 @@ final class Dispatcher {
     private final Priorities priorities;
     private final SelectiveGroups selective;
     private final KeyedGroups keyed;
-    private final MemberSelections selections;
+    final MemberSelections selections;
     private final BacklogSweeps sweeps;
     private final MemberDemand demand;
     private final Supplier<MemberTurns> newTurns;
@@ -60,7 +60,7 @@ final class Dispatcher {
         this.demand = demand;
         this.selective = selective;
         this.keyed = new KeyedGroups(partition, records, indexes);
-        this.selections = new MemberSelections(partition, records, indexes);
+        this.selections = new MemberSelections(partition, records, indexes, demand);
         this.partition = partition;
         this.policies = policies;
         this.records = records;
@@ -91,7 +91,7 @@ final class Dispatcher {
 
     void tick() {
         selections.dropUnused();
-        selections.members.forgetDeleted(policies);
+        selections.forgetDeleted(policies);
     }
 
     void clear() {
@@ -102,7 +102,7 @@ final class Dispatcher {
         selective.clear();
         keyed.clear();
         selections.clear();
-        selections.members.forgetDeleted(policies);
+        selections.forgetDeleted(policies);
         priorities.forget();
     }
 
@@ -265,6 +265,7 @@ final class Dispatcher {
         if (!terms.allows(firstBytes[0])) {
             throw AcquireTerms.needs(firstBytes[0]);
         }
+        selections.given(policy, acquire, chosen);
         if (hasRounds(acquire.groupId(), policy)) {
             rounds.compute(acquire.groupId(), (id, before) -> {
                 RetryRound round = (before == null ? RetryRound.NEW : before).after(chosen);

@@ -37,9 +37,9 @@ public final class MemberDemand {
         this.wallMs = wallMs;
     }
 
-    /** Notes that a member is about to ask for records. */
+    /** Notes that a new member is about to ask for records. Those that have expired by now are not for it. */
     public synchronized void expect(long groupId, String member) {
-        member(groupId, member).untilMs = wallMs.getAsLong() + GRACE_MS;
+        member(groupId, member, 0).untilMs = wallMs.getAsLong() + GRACE_MS;
     }
 
     /** Notes that a member wants no more records. */
@@ -54,7 +54,7 @@ public final class MemberDemand {
     void waits(long groupId, String name, CompletableFuture<List<LeasedRecord>> ready) {
         Member member;
         synchronized (this) {
-            member = member(groupId, name);
+            member = member(groupId, name, LEAD_MS);
             member.waits++;
         }
         ready.whenComplete((leased, failure) -> {
@@ -69,7 +69,7 @@ public final class MemberDemand {
         });
     }
 
-    private Member member(long groupId, String name) {
+    private Member member(long groupId, String name, long leadMs) {
         long nowMs = wallMs.getAsLong();
         if (Math.abs(nowMs - cleanedMs) > GRACE_MS) {
             cleanedMs = nowMs;
@@ -78,9 +78,14 @@ public final class MemberDemand {
         }
         Member member = groups.computeIfAbsent(groupId, id -> new HashMap<>()).computeIfAbsent(name, n -> new Member());
         if (!member.hasRoom(nowMs)) {
-            member.sinceMs = nowMs - LEAD_MS;
+            member.sinceMs = nowMs - leadMs;
         }
         return member;
+    }
+
+    synchronized boolean hasRoom(long groupId, String name) {
+        Member member = groups.getOrDefault(groupId, Map.of()).get(name);
+        return member != null && member.hasRoom(wallMs.getAsLong());
     }
 
     /** Notes how many records a member gets. */

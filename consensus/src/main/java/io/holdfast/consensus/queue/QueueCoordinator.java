@@ -272,6 +272,7 @@ public final class QueueCoordinator {
             List<LeaseSettlement> settlements,
             @Nullable TransactionStamp transaction,
             Settlements.Writer writer) {
+        dispatcher.selections.settling(groupId, settlements);
         QueuePolicy policy = policies.of(groupId);
         return policy == null
                 ? CompletableFuture.failedFuture(Dispatcher.noSuchGroup())
@@ -356,7 +357,7 @@ public final class QueueCoordinator {
 
     /** Whether {@link #tick} is needed. */
     public boolean isActive() {
-        return activity.isActive();
+        return activity.isActive() || dispatcher.selections.hasOpenOffers();
     }
 
     /** Ends overdue leases and notifies members when retries are due. Call it several times per second while {@link #isActive}. */

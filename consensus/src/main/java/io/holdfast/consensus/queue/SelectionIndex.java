@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,9 +76,13 @@ final class SelectionIndex {
         this.memory = memory;
     }
 
-    /** The records that the member can get now, by priority and offset. It reads one step from disk at most. */
-    synchronized Answer find(Question question) {
-        Search search = new Search(question);
+    /**
+     * The records that the member can get now, by priority and offset. It reads one step from disk at most.
+     *
+     * @param mayBegin whether the member may get a key of which it holds no record
+     */
+    synchronized Answer find(Question question, IntPredicate mayBegin) {
+        Search search = new Search(question, mayBegin);
         try {
             partition.ask(table -> matches.removeIf(match -> !search.visit(match)));
             while (search.wantsMore() && !search.hasReadEnough()) {
@@ -102,10 +107,13 @@ final class SelectionIndex {
 
     private final class Search {
         final Question question;
+        final IntPredicate mayBegin;
         final Map<Integer, List<StatusRange>> ready = new TreeMap<>(Comparator.reverseOrder());
 
         /** Keys of which an earlier record is with another member, or waits for its retry. */
         final Set<Integer> blocked = new HashSet<>();
+        /** Keys of which the member holds or gets an earlier record. */
+        final Set<Integer> own = new HashSet<>();
 
         final int lookAhead = memory.available() > 0 ? Candidates.LOOK_AHEAD_RECORDS : LOOK_AHEAD_IN_SHORTAGE;
         int readyCount;
@@ -113,7 +121,8 @@ final class SelectionIndex {
         int readRecords;
         long readBytes;
 
-        Search(Question question) {
+        Search(Question question, IntPredicate mayBegin) {
+            this.mayBegin = mayBegin;
             this.question = question;
         }
 
@@ -142,11 +151,11 @@ final class SelectionIndex {
             String holder =
                     status.phase() == RunPhase.RUN_PHASE_LEASED ? status.member() : question.takenBy.get(match.offset);
             if (holder != null || !QueueState.isReady(status, question.clockMs)) {
-                if (match.key != StickyKeys.NONE && !question.member.equals(holder)) {
-                    blocked.add(match.key);
+                if (match.key != StickyKeys.NONE) {
+                    (question.member.equals(holder) ? own : blocked).add(match.key);
                 }
-            } else if (blocked.contains(match.key)
-                    || (match.deliveries & MemberSelection.delivery(status.delivered() + 1)) == 0) {
+            } else if ((match.deliveries & MemberSelection.delivery(status.delivered() + 1)) == 0
+                    || isBlocked(match.key)) {
                 blockedCount++;
             } else {
                 readyCount++;
@@ -154,6 +163,13 @@ final class SelectionIndex {
                         .add(new StatusRange(match.offset, match.offset + 1, status.released()));
             }
             return true;
+        }
+
+        private boolean isBlocked(int key) {
+            if (key != StickyKeys.NONE && !blocked.contains(key) && !own.contains(key)) {
+                (mayBegin.test(key) ? own : blocked).add(key);
+            }
+            return blocked.contains(key);
         }
 
         void read() {

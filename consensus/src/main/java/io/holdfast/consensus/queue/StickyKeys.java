@@ -7,8 +7,8 @@ import io.holdfast.record.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each key to one consumer, by rendezvous hashing: a consumer that joins or leaves moves only the keys that it gets or had. Each node
- * and each leader finds the same owner.
+ * Gives each key of a sticky group to one consumer, by rendezvous hashing: a consumer that joins or leaves moves only the keys that it gets
+ * or had. Each leader finds the same owner. Other queues have {@link MessageGroupOwners}.
  */
 public final class StickyKeys {
     /** The hash of a record without a key, which any consumer may get. */
@@ -23,16 +23,20 @@ public final class StickyKeys {
     }
 
     public static int ofMessageGroup(LogRecord record) {
+        return hash(header(record, HeaderNames.MESSAGE_GROUP));
+    }
+
+    static byte @Nullable [] header(LogRecord record, String name) {
         for (RecordHeader header : record.headers()) {
-            if (header.name().equals(HeaderNames.MESSAGE_GROUP)) {
-                return hash(header.value());
+            if (header.name().equals(name)) {
+                return header.value();
             }
         }
-        return NONE;
+        return null;
     }
 
     /** Whether no other consumer has a better claim to the key. Consumers differ by their hash codes. */
-    public static <C> boolean owns(C consumer, int key, Iterable<C> all) {
+    static <C> boolean owns(C consumer, int key, Iterable<C> all) {
         int own = claim(consumer, key);
         for (C other : all) {
             if (claim(other, key) > own) {

@@ -20,6 +20,10 @@ final class StickyMembers {
         members.put(groupId, member, new Seen(selector, nanos));
     }
 
+    synchronized boolean hasAny(long groupId) {
+        return members.containsRow(groupId);
+    }
+
     synchronized void left(long groupId, String member) {
         members.remove(groupId, member);
     }

@@ -1,5 +1,6 @@
 package io.holdfast.node.message;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -9,9 +10,18 @@ import java.util.List;
  * @param isExclusive no other consumer may use the queue meanwhile
  * @param priority a consumer with credit gets messages before those with a lower priority
  * @param credits each message takes one from each of them, until it is settled; consumers can share one
+ * @param isDominant other consumers can stay, but get nothing meanwhile. Of several, the oldest with the highest priority is served
  */
 public record ConsumerOptions(
-        String name, boolean isExclusive, int priority, List<Credit> credits, MessageSelector selector) {
+        String name,
+        boolean isExclusive,
+        int priority,
+        List<Credit> credits,
+        MessageSelector selector,
+        boolean isDominant) {
+    /** When a dominant consumer has left, the others wait so long at most for its messages to return, so that they get these first. */
+    public static final Duration HANDOVER_MAX = Duration.ofSeconds(2);
+
     /** The arguments that RabbitMQ refuses for the consumers of a queue. */
     public static final List<String> OF_STREAMS =
             List.of("x-stream-offset", "x-stream-filter", "x-stream-match-unfiltered");
@@ -20,5 +30,16 @@ public record ConsumerOptions(
 
     public ConsumerOptions(String name, boolean isExclusive, int priority, List<Credit> credits) {
         this(name, isExclusive, priority, credits, MessageSelector.ALL);
+    }
+
+    public ConsumerOptions(
+            String name, boolean isExclusive, int priority, List<Credit> credits, MessageSelector selector) {
+        this(name, isExclusive, priority, credits, selector, false);
+    }
+
+    /** A consumer that asks to be both dominant and exclusive is exclusive only while some nodes know no dominance. */
+    public ConsumerOptions effective(boolean nodesKnowDominance) {
+        boolean dominates = isDominant && nodesKnowDominance;
+        return new ConsumerOptions(name, isExclusive && !dominates, priority, credits, selector, dominates);
     }
 }

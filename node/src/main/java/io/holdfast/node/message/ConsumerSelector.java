@@ -2,6 +2,7 @@ package io.holdfast.node.message;
 
 import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the consumer for each message of a logged or temporary queue: of the ready ones with the highest priority, the one that has waited
- * longest. With a single active consumer, it is that one or none. Not thread-safe.
+ * longest. With a single active or a dominant consumer, it is that one or none. Not thread-safe.
  */
 public final class ConsumerSelector<C> {
     private final Map<C, Integer> priorities = new LinkedHashMap<>();
@@ -25,6 +26,9 @@ public final class ConsumerSelector<C> {
     // By priority. No set is empty.
     private final NavigableMap<Integer, Set<C>> oldestFirst = new TreeMap<>(Comparator.reverseOrder());
     private final NavigableMap<Integer, Set<C>> ready = new TreeMap<>(Comparator.reverseOrder());
+
+    /** The oldest of the highest priority comes first. */
+    private final List<C> dominant = new ArrayList<>(0);
 
     private boolean isSingleActive;
     private boolean hasExclusive;
@@ -47,8 +51,21 @@ public final class ConsumerSelector<C> {
         return true;
     }
 
+    /** See {@link ConsumerOptions#isDominant}. The consumer must have been added. */
+    public void makeDominant(C consumer) {
+        dominant.add(consumer);
+        dominant.sort(Comparator.<C>comparingInt(one -> priorities.getOrDefault(one, 0))
+                .reversed());
+    }
+
+    /** The consumer for which all others wait; null if there is none. */
+    private @Nullable C onlyServed() {
+        return isSingleActive ? active : dominant.isEmpty() ? null : dominant.get(0);
+    }
+
     /** Returns false if it was no consumer. */
     public boolean remove(C consumer) {
+        dominant.remove(consumer);
         update(ready, consumer, false);
         update(oldestFirst, consumer, false);
         if (consumer.equals(active)) {
@@ -80,9 +97,10 @@ public final class ConsumerSelector<C> {
      * @param offer gives the next message to the consumer, or returns false. It must not change this object
      */
     public int distribute(int messages, Predicate<C> offer) {
-        if (isSingleActive && active != null) {
-            Set<C> level = ready.getOrDefault(priorities.get(active), Set.of());
-            return level.contains(active) ? roundRobin(Set.of(active), level, messages, offer) : 0;
+        C only = onlyServed();
+        if (only != null) {
+            Set<C> level = ready.getOrDefault(priorities.get(only), Set.of());
+            return level.contains(only) ? roundRobin(Set.of(only), level, messages, offer) : 0;
         }
         int taken = 0;
         for (Iterator<Set<C>> levels = ready.values().iterator(); taken < messages && levels.hasNext(); ) {

@@ -22,8 +22,8 @@ public interface HeldMessage {
     int deliveryCount();
 
     /**
-     * Whether the queue has chosen it before it knew of a return of its consumer that {@link Verdict#keepsOrder keeps the order}. A gateway
-     * that has not sent it yet gives it back as {@link Verdict#UNSEEN}.
+     * Whether the queue has chosen it before it knew of a return of its consumer that {@link Verdict#keepsOrder keeps the order}. Only
+     * {@link UnsentMessages} asks.
      */
     default boolean mayOvertake() {
         return false;

@@ -47,7 +47,8 @@ public final class QuorumQueues {
         if (options.isExclusive()) {
             IgnoredArguments.log("exclusive", "a consumer of quorum queue", queue);
         }
-        return new ConsumerOptions(options.name(), false, options.priority(), options.credits(), options.selector());
+        return new ConsumerOptions(
+                options.name(), false, options.priority(), options.credits(), options.selector(), options.isDominant());
     }
 
     /** @param deliveries this one included. The header counts only the earlier ones, and the first delivery has none */

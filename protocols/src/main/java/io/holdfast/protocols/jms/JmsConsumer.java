@@ -11,12 +11,11 @@ import io.holdfast.node.message.LinkCredit;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.MessageSelector;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.UnsentMessages;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +56,8 @@ public final class JmsConsumer implements MessageReceiver {
     private final Terms terms;
     private final Sink sink;
     private final LinkCredit credit = new LinkCredit();
-    private final Deque<HeldMessage> unsent = new ArrayDeque<>(0);
+    private final UnsentMessages unsent = new UnsentMessages();
+    private final CompletableFuture<Void> firstSent = new CompletableFuture<>();
     private CompletableFuture<Void> allSent = DONE;
     private CompletableFuture<?> sending = DONE;
     private CompletableFuture<Void> lastDrain = DONE;
@@ -82,14 +82,26 @@ public final class JmsConsumer implements MessageReceiver {
                 + 4L * terms.options.name().length();
     }
 
-    /** It has no credit yet. */
+    /** If it has credit already, a message that waits in its queue is sent before the result completes. */
     public CompletableFuture<?> start() {
         MessageSelector selector = terms.isNoLocal
                 ? terms.options.selector().without(JmsMessage.SENDER, session.clientId)
                 : terms.options.selector();
         return session.declarations()
                 .queueOf(terms.destination, selector, terms.subscription)
-                .thenComposeAsync(this::consumeOrAbandon, connection.loop());
+                .thenComposeAsync(this::consumeOrAbandon, connection.loop())
+                .thenComposeAsync(started -> awaitBacklog(), connection.loop());
+    }
+
+    /**
+     * ActiveMQ's client only looks into its prefetch, often for a few milliseconds, and then closes the consumer. A lease needs a write to the
+     * disks, so such a program would never get a message.
+     */
+    private CompletableFuture<?> awaitBacklog() {
+        boolean hasNewQueue = terms.destination.isTopic() && terms.subscription == null;
+        return credit.left() == 0 || terms.isBrowser || hasNewQueue
+                ? DONE
+                : CompletableFuture.anyOf(firstSent, whenDrained());
     }
 
     private CompletableFuture<QueueConsumer> consumeOrAbandon(String queue) {
@@ -118,7 +130,8 @@ public final class JmsConsumer implements MessageReceiver {
                 terms.subscription == null ? asked.isExclusive() : !terms.subscription.isShared(),
                 asked.priority(),
                 List.of(credit.window()),
-                isTopic ? MessageSelector.ALL : asked.selector());
+                isTopic ? MessageSelector.ALL : asked.selector(),
+                !isTopic && asked.isExclusive());
         inQueue = terms.isBrowser && !isTopic
                 ? browse(queue, options)
                 : session.channel
@@ -136,7 +149,7 @@ public final class JmsConsumer implements MessageReceiver {
                         connection.loop());
     }
 
-    /** In ActiveMQ, an exclusive consumer makes the others wait. */
+    /** ActiveMQ never refuses a consumer because of an exclusive one. */
     private QueueConsumer standBy(String queue, Refusal why) {
         if (terms.destination.isTopic() || why.reason() != ErrorReason.ERROR_REASON_CONSUMER_EXCLUSIVE) {
             throw why;
@@ -170,17 +183,20 @@ public final class JmsConsumer implements MessageReceiver {
         return lastDrain;
     }
 
-    private void drain(CompletableFuture<Void> asked) {
-        inQueue.thenCompose(QueueConsumer::drained)
+    private CompletableFuture<Void> whenDrained() {
+        return inQueue.thenCompose(QueueConsumer::drained)
                 .exceptionally(neverStarted -> null)
-                .thenComposeAsync(ok -> allSent, connection.loop())
-                .thenRun(() -> {
-                    if (asked.equals(lastDrain)) {
-                        asked.complete(null);
-                    } else {
-                        drain(lastDrain);
-                    }
-                });
+                .thenComposeAsync(ok -> allSent, connection.loop());
+    }
+
+    private void drain(CompletableFuture<Void> asked) {
+        whenDrained().thenRun(() -> {
+            if (asked.equals(lastDrain)) {
+                asked.complete(null);
+            } else {
+                drain(lastDrain);
+            }
+        });
     }
 
     @Override
@@ -192,7 +208,7 @@ public final class JmsConsumer implements MessageReceiver {
     public CompletableFuture<?> receive(List<HeldMessage> messages) {
         return DONE.thenComposeAsync(
                         ok -> {
-                            unsent.addAll(messages);
+                            unsent.add(messages);
                             allSent = allSent.isDone() ? new CompletableFuture<>() : allSent;
                             if (isClosed) {
                                 giveBack();
@@ -205,12 +221,12 @@ public final class JmsConsumer implements MessageReceiver {
     }
 
     private void sendUnsent() {
-        while (sending.isDone() && credit.left() > 0 && !unsent.isEmpty()) {
-            if (unsent.element().mayOvertake()) {
-                giveBack();
-                return;
+        while (sending.isDone() && credit.left() > 0) {
+            HeldMessage next = unsent.next();
+            if (next == null) {
+                break;
             }
-            sending = send(unsent.remove());
+            sending = send(next);
             if (!sending.isDone()) {
                 sending.thenRunAsync(this::sendUnsent, connection.loop());
             }
@@ -235,6 +251,7 @@ public final class JmsConsumer implements MessageReceiver {
                 FutureFailures.caught(() -> sink.send(new JmsDelivery(held, credit), new JmsMessage(held.message())));
         return sent.handle((ok, failure) -> {
             held.passedOn();
+            firstSent.complete(null);
             if (failure != null) {
                 held.settle(Verdict.RELEASE);
                 ended(Errors.refusal(failure));
@@ -244,8 +261,7 @@ public final class JmsConsumer implements MessageReceiver {
     }
 
     private void giveBack() {
-        unsent.forEach(held -> held.settle(Verdict.UNSEEN));
-        unsent.clear();
+        unsent.giveBack();
         allSent.complete(null);
     }
 

@@ -29,7 +29,7 @@ public record JmsMessage(BrokerMessage stored) {
     /** For all of a message but its body. */
     public static final int HEAD_BYTES_MAX = 256 << 10;
 
-    public static final String GROUP_SEQUENCE = "JMSXGroupSeq";
+    public static final String GROUP_SEQUENCE = HeaderNames.GROUP_SEQUENCE;
     public static final int PRIORITY_DEFAULT = 4;
 
     static final String SENDER = JmsFields.PREFIX + "sender";

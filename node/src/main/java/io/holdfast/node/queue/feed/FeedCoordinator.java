@@ -1,6 +1,7 @@
 package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.LeasedRecord;
@@ -78,6 +79,7 @@ final class FeedCoordinator {
     private final FeedStates feedStates = new FeedStates();
     private final FeedSchedulers scheduler;
     private final StickyFeeds sticky;
+    private final DominantFeed dominant;
     private final QueueUsage usage;
 
     /** Calls that wait for the roll call. */
@@ -97,6 +99,7 @@ final class FeedCoordinator {
         this.serial = serial;
         scheduler = new FeedSchedulers(new QueueSource(), serial);
         sticky = new StickyFeeds(node, serial::nanoTime);
+        dominant = new DominantFeed(serial, this::holdsRecords, this::consumersChanged);
         usage = new QueueUsage(groupId, this, feedStates, serial);
     }
 
@@ -124,7 +127,7 @@ final class FeedCoordinator {
             if (attendance.getVersion() >= feedState.attendance.getVersion()) {
                 noteDemand(feedState, attendance);
                 feedState.attendance = attendance;
-                StickyFeeds.report(feedState, kept(), groupId);
+                reportShare(feedState);
             }
             hadConsumers |= request.getConsumerLeft();
             CompletableFuture<?> noted = consumersChanged();
@@ -142,6 +145,10 @@ final class FeedCoordinator {
                             .setNeedsOwnFeeds(mustMove)
                             .build());
         });
+    }
+
+    private void reportShare(FeedState feedState) {
+        StickyFeeds.report(feedState, dominant.isStandby(feedState), kept(), groupId);
     }
 
     /** A new consumer gets the records that arrive before its first request, even if they would expire at once. */
@@ -329,7 +336,7 @@ final class FeedCoordinator {
             FeedState feedState = feedStates.of(attendance.getMember());
             if (attendance.getVersion() >= feedState.attendance.getVersion()) {
                 feedState.attendance = attendance;
-                StickyFeeds.report(feedState, kept(), groupId);
+                reportShare(feedState);
                 if (answer.getActive()) {
                     feedStates.resume(feedState);
                 }
@@ -354,8 +361,15 @@ final class FeedCoordinator {
     private CompletableFuture<?> consumersChanged() {
         FeedState before = active;
         active = feedStates.active();
+        boolean hasOtherDominant = dominant.consumersChanged(feedStates.all());
         sticky.consumersChanged(feedStates.all());
         scheduler.end((feedState, take) -> isOutdated(feedState, take) || mustMove(feedState, take, List.of()));
+        if (hasOtherDominant) {
+            feedStates.all().forEach(this::reportShare);
+            feedStates.all().stream()
+                    .filter(dominant::isStandby)
+                    .forEach(standby -> credit().revoke(groupId, standby.member));
+        }
         if (before != null && before != active) {
             before.busy.thenRun(() -> kept().left(holder(before)));
         }
@@ -390,6 +404,14 @@ final class FeedCoordinator {
         return replica.queues().coordinator().kept();
     }
 
+    private boolean holdsRecords(FeedState feedState) {
+        try {
+            return kept().holders().contains(holder(feedState));
+        } catch (Refusal closed) { // a hibernated partition has no leases
+            return false;
+        }
+    }
+
     private NonExpiringLeases.Holder holder(FeedState feedState) {
         return new NonExpiringLeases.Holder(groupId, feedState.member);
     }
@@ -413,7 +435,7 @@ final class FeedCoordinator {
 
         @Override
         public boolean mayTake(FeedState feedState) {
-            return (feedState == active || !isExclusive()) && !sticky.mustWait(feedState);
+            return (isExclusive() ? feedState == active : !dominant.mustWait(feedState)) && !sticky.mustWait(feedState);
         }
 
         @Override

@@ -34,6 +34,10 @@ final class FeedState {
         busy = busy.isDone() ? ended : CompletableFuture.allOf(busy, ended);
     }
 
+    boolean isDominant() {
+        return attendance.getConsumers() > 0 && attendance.getTerms().getDominant();
+    }
+
     boolean isSticky() {
         return attendance.getTerms().getSticky();
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The feeds of a group at the leader of one partition, and the rules between their consumers. Not stored, and not thread-safe. */
 final class FeedStates {
     /** Between feeds. Each feed has chosen its own candidate. */
-    private static final Comparator<Candidate> NEXT_ACTIVE =
+    static final Comparator<Candidate> NEXT_ACTIVE =
             Comparator.comparingInt(Candidate::getPriority).reversed().thenComparingLong(Candidate::getSinceMs);
 
     private final Map<String, FeedState> feedStates = new LinkedHashMap<>();

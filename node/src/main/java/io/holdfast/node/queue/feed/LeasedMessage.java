@@ -188,7 +188,8 @@ public final class LeasedMessage implements HeldMessage {
 
     void countReturn(Verdict verdict) {
         long number = leaderClient.returns.incrementAndGet();
-        if (consumer != null && verdict.keepsOrder(feed().terms.getSticky())) {
+        if (consumer != null
+                && verdict.keepsOrder(feed().terms.getSticky() || feed().terms.getDominant())) {
             consumer.returned(leaderClient.partition, number);
         }
     }

@@ -109,6 +109,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                                                     .setSelector(
                                                             asked.selector().text())
                                                     .setSticky(isSticky)
+                                                    .setDominant(asked.isDominant())
                                                     .build())
                                     .consume(name, asked, to, connection),
                             name.hasQuorumRules() ? QuorumQueues.effective(options, name.name()) : options,
@@ -268,7 +269,10 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
 
     private Feed feed(DeclaredQueue queue, FeedTerms terms) {
         GroupRow group = group(queue);
-        FeedKey key = new FeedKey(group.getGroupId(), terms, terms.getSticky() ? feedNumbers.incrementAndGet() : 0);
+        FeedKey key = new FeedKey(
+                group.getGroupId(),
+                terms,
+                terms.getSticky() || terms.getDominant() ? feedNumbers.incrementAndGet() : 0);
         if (!key.isPlain()
                 && !feeds.containsKey(key)
                 && feeds.size() >= FEEDS_PER_GROUP_MAX
@@ -279,7 +283,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OVERLOADED,
                     "use fewer consumers: on one node, a queue can have " + FEEDS_PER_GROUP_MAX
-                            + " with different selectors or with sticky keys");
+                            + " that have different selectors or sticky keys, or are exclusive");
         }
         return feeds.compute(
                         key,

@@ -27,11 +27,11 @@ final class StickyFeeds {
     }
 
     /** Tells the queue coordinator whether a feed has a share of the keys. */
-    static void report(FeedState feed, NonExpiringLeases leases, long groupId) {
+    static void report(FeedState feed, boolean isStandby, NonExpiringLeases leases, long groupId) {
         NonExpiringLeases.Holder holder = new NonExpiringLeases.Holder(groupId, feed.member);
-        if (feed.isSticky() && feed.attendance.getConsumers() > 0) {
+        if (feed.isSticky() && feed.attendance.getConsumers() > 0 && !isStandby) {
             leases.attends(holder, FeedSchedulers.selection(feed.attendance.getTerms()));
-        } else if (feed.isSticky()) {
+        } else if (feed.isSticky() || (feed.attendance.getTerms().getDominant() && (isStandby || !feed.isDominant()))) {
             leases.left(holder);
         }
     }
@@ -39,12 +39,13 @@ final class StickyFeeds {
     void consumersChanged(List<FeedState> all) {
         stickySinceNanos = hasSticky ? stickySinceNanos : nanoTime.getAsLong();
         hasSticky = all.stream().anyMatch(feed -> feed.attendance.getConsumers() > 0 && feed.isSticky());
-        hasShared = all.stream().anyMatch(feed -> feed.attendance.getConsumers() > 0 && !feed.isSticky());
+        hasShared = all.stream()
+                .anyMatch(feed -> feed.attendance.getConsumers() > 0 && !feed.isSticky() && !feed.isDominant());
     }
 
     /** @param records that are leased to it */
     boolean mustMove(FeedState feed, List<LeasedRecord> records) {
-        if (feed.isSticky() || feed.attendance.getExclusive()) {
+        if (feed.isSticky() || feed.attendance.getExclusive() || feed.isDominant()) {
             return false;
         }
         QueueOrder order = node.group().getConfig().getOrder();

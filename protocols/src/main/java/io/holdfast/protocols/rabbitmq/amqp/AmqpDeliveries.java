@@ -4,6 +4,7 @@ import io.holdfast.node.gateway.AutoAck;
 import io.holdfast.node.message.BrokerChannel.GetResult;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.UnsentMessages;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,7 +29,7 @@ final class AmqpDeliveries {
 
     void deliver(String consumerTag, List<HeldMessage> messages, boolean noAck) {
         AmqpFrameWriter out = new AmqpFrameWriter();
-        for (HeldMessage held : messages) {
+        int count = UnsentMessages.send(messages, held -> {
             BrokerMessage message = held.message();
             out.method(number, AmqpMethod.BASIC_DELIVER).shortText(consumerTag);
             context.output().addDelivery(number, envelope(out, held, message), message);
@@ -36,9 +37,9 @@ final class AmqpDeliveries {
             if (out.size() >= PIECE_BYTES) {
                 context.output().deliver(out);
             }
-        }
+        });
         context.output().deliver(out);
-        context.metrics().delivered(context.connection(), messages.size());
+        context.metrics().delivered(context.connection(), count);
     }
 
     /** @param got null if the queue was empty */

@@ -46,7 +46,7 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
                 ? Credit.UNLIMITED
                 : options.credits().get(0).limit();
         ConsumerStatus identity = source.consumer(options.name())
-                .setExclusive(options.isExclusive())
+                .setExclusive(options.isExclusive() || options.isDominant())
                 .setAutoAck(options.credits().isEmpty())
                 .setPrefetch(prefetch == Credit.UNLIMITED ? 0 : prefetch)
                 .build();

@@ -56,7 +56,8 @@ final class ChannelConsumers implements OpenCall {
         this.queues = queues;
     }
 
-    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions options, MessageReceiver receiver) {
+    CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions asked, MessageReceiver receiver) {
+        ConsumerOptions options = asked.effective(all.node.state().image().supports(FeatureLevel.FOURTH));
         RequestContext context = contexts.get();
         return find(context, queue).thenCompose(source -> {
             options.selector().checkLevel(all.node.state().image());

@@ -9,6 +9,7 @@ import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.UnsentMessages;
 import io.holdfast.protocols.rabbitmq.stomp.SubscribeHeaders.AckMode;
 import io.holdfast.v1.Binding;
 import java.util.List;
@@ -103,10 +104,8 @@ final class StompSubscription implements MessageReceiver {
             return;
         }
         OutgoingBytes output = context.connection().output();
-        for (HeldMessage held : messages) {
-            send(held, output);
-        }
-        context.metrics().delivered(context.connection(), messages.size());
+        int count = UnsentMessages.send(messages, held -> send(held, output));
+        context.metrics().delivered(context.connection(), count);
         output.whenRoom().thenRun(() -> done.complete(null));
     }
 

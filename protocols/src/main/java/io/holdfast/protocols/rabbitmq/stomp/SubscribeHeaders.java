@@ -22,8 +22,7 @@ record SubscribeHeaders(
         MessageSelector ofBinding,
         boolean isBrowser) {
     /** ActiveMQ obeys them, and RabbitMQ does not. */
-    private static final List<String> IGNORED =
-            List.of("activemq.noLocal", "activemq.retroactive", "activemq.exclusive");
+    private static final List<String> IGNORED = List.of("activemq.noLocal", "activemq.retroactive");
 
     private static final int ID_CHARACTERS_MAX = 1_024;
 
@@ -64,7 +63,13 @@ record SubscribeHeaders(
                 id,
                 destination,
                 mode,
-                new ConsumerOptions(name, false, priority, credits, isBound ? MessageSelector.ALL : selector),
+                new ConsumerOptions(
+                        name,
+                        false,
+                        priority,
+                        credits,
+                        isBound ? MessageSelector.ALL : selector,
+                        isSet(frame, "activemq.exclusive")),
                 isBound ? selector : MessageSelector.ALL,
                 !isBound && isSet(frame, "browser"));
     }

@@ -2,11 +2,12 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.queue.StickyKeys;
 import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.ConsumerSelector;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageSelector;
@@ -67,6 +68,11 @@ final class MemoryQueue implements QueueAccess {
 
     private long drainedBy = QueuedMessage.NEVER;
 
+    /** A dominant consumer that has left, and whose messages the others still wait for. */
+    private @Nullable Subscriber handingOver;
+
+    private long handoverBy = QueuedMessage.NEVER;
+
     /** @param whenAbandoned runs once if the queue ends by itself: it has lost its last consumer, was not used, or is closed as empty */
     MemoryQueue(QueueDeclaration declaration, String user, QueueContext node, Runnable whenAbandoned) {
         QueueSettings settings = QueueSettings.of(declaration);
@@ -112,16 +118,19 @@ final class MemoryQueue implements QueueAccess {
 
     @Override
     public CompletableFuture<QueueSubscription> subscribe(
-            boolean isExclusive, int priority, MessageSelector selector, int room, QueueSubscription.Sink sink) {
+            ConsumerOptions options, int room, QueueSubscription.Sink sink) {
         return step(now -> {
-            Subscriber subscriber = new Subscriber(sink, selector, room);
-            if ((isExclusive && isSingleActive) || !subscribers.add(subscriber, isExclusive, priority)) {
+            Subscriber subscriber = new Subscriber(sink, options, room);
+            boolean isExclusive = options.isExclusive();
+            if ((isExclusive && isSingleActive) || !subscribers.add(subscriber, isExclusive, options.priority())) {
                 String why = isExclusive ? "it takes no exclusive consumer" : "it has an exclusive consumer";
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_CONSUMER_EXCLUSIVE,
                         "queue '" + declaration.getName() + "' in exclusive use: " + why);
             }
-            groups.join(subscriber, selector);
+            if (options.isDominant()) {
+                subscribers.makeDominant(subscriber);
+            }
             progressAt = now;
             subscribers.setReady(subscriber, subscriber.hasRoom());
             return CompletableFuture.completedFuture(subscriber);
@@ -134,7 +143,7 @@ final class MemoryQueue implements QueueAccess {
             usedAt = now;
             return CompletableFuture.completedFuture(
                     Optional.ofNullable(contents.hold(new ReadyMessages.Search(entry -> true)))
-                            .map(entry -> new Delivery(entry, StickyKeys.NONE)));
+                            .map(entry -> new Delivery(entry, null)));
         });
     }
 
@@ -263,12 +272,18 @@ final class MemoryQueue implements QueueAccess {
         if (drained != null && (drainedBy <= now || !slowsPublishers(now))) {
             freePublishers();
         }
-        queueTimer.ringBy(Math.min(contents.nextDeadline(), Math.min(unusedDeadline(), drainedBy)));
+        queueTimer.ringBy(Longs.min(contents.nextDeadline(), unusedDeadline(), drainedBy, handoverBy));
     }
 
     private void deliver(long now) {
+        if (handingOver != null && (handingOver.unsettled == 0 || handoverBy <= now)) {
+            handingOver = null;
+            handoverBy = QueuedMessage.NEVER;
+        }
         List<Subscriber> served = new ArrayList<>(0);
-        subscribers.distribute(Ints.saturatedCast(contents.ready()), subscriber -> subscriber.offerNext(served));
+        if (handingOver == null) {
+            subscribers.distribute(Ints.saturatedCast(contents.ready()), subscriber -> subscriber.offerNext(served));
+        }
         for (Subscriber subscriber : served) {
             subscribers.setReady(subscriber, subscriber.hasRoom());
             afterStep.add(subscriber.sink::wake);
@@ -289,17 +304,20 @@ final class MemoryQueue implements QueueAccess {
     private final class Subscriber implements QueueSubscription {
         private final Sink sink;
         private final MessageSelector selector;
+        private final boolean isDominant;
         private final ReadyMessages.Search search;
         private final Deque<Delivery> untaken = new ArrayDeque<>();
         private long untakenBytes;
         private int round;
         private long taken;
         private int room;
+        private int unsettled;
 
-        Subscriber(Sink sink, MessageSelector selector, int room) {
-            this.selector = selector;
+        Subscriber(Sink sink, ConsumerOptions options, int room) {
+            this.selector = options.selector();
+            this.isDominant = options.isDominant();
             this.search = new ReadyMessages.Search(entry -> selector.matches(entry.message, entry.deliveries + 1)
-                    && (isSingleActive || groups.mayGet(this, selector, entry.key)));
+                    && (isSingleActive || isDominant || groups.mayGet(this, selector, entry.key)));
             this.sink = sink;
             this.room = room;
         }
@@ -313,8 +331,9 @@ final class MemoryQueue implements QueueAccess {
             if (entry == null) {
                 return false;
             }
-            groups.given(this, entry.key);
-            Delivery delivery = new Delivery(entry, entry.key);
+            groups.given(this, selector, entry);
+            unsettled++;
+            Delivery delivery = new Delivery(entry, this);
             untaken.add(delivery);
             untakenBytes += entry.bytes;
             if (Iterables.getLast(served, null) != this) {
@@ -345,7 +364,7 @@ final class MemoryQueue implements QueueAccess {
 
         private void takeBack(long now) {
             for (Delivery delivery : untaken) {
-                if (delivery.end()) {
+                if (delivery.end(HeldMessage.Verdict.UNSEEN)) {
                     contents.takeBack(delivery.entry, now);
                 }
             }
@@ -364,7 +383,11 @@ final class MemoryQueue implements QueueAccess {
                 hasTaken(total);
                 takeBack(now);
                 if (subscribers.remove(this)) {
-                    groups.leave(this, selector);
+                    groups.leave(this);
+                    if (isDominant && unsettled > 0) {
+                        handingOver = this;
+                        handoverBy = now + ConsumerOptions.HANDOVER_MAX.toNanos();
+                    }
                     usedAt = now;
                     if (subscribers.size() == 0 && declaration.getAutoDelete()) {
                         abandon();
@@ -381,22 +404,23 @@ final class MemoryQueue implements QueueAccess {
     private final class Delivery implements OfferedMessage {
         private final QueuedMessage entry;
         private final int deliveryCount;
-        private final int key;
+        private final @Nullable Subscriber holder;
         private boolean hasEnded;
 
-        /** @param key that it keeps from other consumers */
-        Delivery(QueuedMessage entry, int key) {
-            this.key = key;
+        /** @param holder null for a get */
+        Delivery(QueuedMessage entry, @Nullable Subscriber holder) {
+            this.holder = holder;
             this.entry = entry;
             deliveryCount = entry.deliveries;
         }
 
         /** True the first time. With the lock of the queue. */
-        boolean end() {
+        boolean end(Verdict verdict) {
             boolean isFirst = !hasEnded;
             hasEnded = true;
-            if (isFirst) {
-                groups.ended(key);
+            if (isFirst && holder != null) {
+                holder.unsettled--;
+                groups.ended(entry, verdict == Verdict.UNSEEN);
             }
             return isFirst;
         }
@@ -421,7 +445,7 @@ final class MemoryQueue implements QueueAccess {
         @Override
         public void settle(Verdict verdict) {
             change(now -> {
-                if (end()) {
+                if (end(verdict)) {
                     progressAt = now;
                     contents.settle(entry, verdict, now);
                 }

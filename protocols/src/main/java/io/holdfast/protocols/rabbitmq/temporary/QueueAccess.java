@@ -1,8 +1,8 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.MessageSelector;
 import io.holdfast.v1.QueueCounts;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,9 +16,11 @@ interface QueueAccess {
     /** False if the queue has reached a limit of its declaration. Fails with OVERLOADED if no memory is left. */
     CompletableFuture<Boolean> add(BrokerMessage message, Duration delay);
 
-    /** @param room how many messages the sink can take at first */
-    CompletableFuture<QueueSubscription> subscribe(
-            boolean isExclusive, int priority, MessageSelector selector, int room, QueueSubscription.Sink sink);
+    /**
+     * @param options their name and credits have no effect here
+     * @param room how many messages the sink can take at first
+     */
+    CompletableFuture<QueueSubscription> subscribe(ConsumerOptions options, int room, QueueSubscription.Sink sink);
 
     CompletableFuture<Optional<HeldMessage>> get();
 

@@ -11,6 +11,7 @@ import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.TypedValue;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A message in a temporary AMQP or STOMP queue. The lock of the queue guards it. Times are those of {@link QueueClock}. */
 final class QueuedMessage {
@@ -50,9 +51,14 @@ final class QueuedMessage {
         this.message = message;
         this.priority = priority;
         bytes = bytesOf(message);
-        TypedValue group = message.headers().get(HeaderNames.MESSAGE_GROUP);
-        key = StickyKeys.hash(group == null ? null : TypedValues.describe(group).getBytes(UTF_8));
+        key = StickyKeys.hash(header(message, HeaderNames.MESSAGE_GROUP));
         content = mayShare ? message : this;
+    }
+
+    /** As a record would have it. */
+    static byte @Nullable [] header(BrokerMessage message, String name) {
+        TypedValue value = message.headers().get(name);
+        return value == null ? null : TypedValues.describe(value).getBytes(UTF_8);
     }
 
     /** Rises in the order of delivery. */

@@ -4,8 +4,8 @@ import io.holdfast.internal.v1.TemporaryCall;
 import io.holdfast.internal.v1.TemporaryEvent;
 import io.holdfast.internal.v1.TemporaryName;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
-import io.holdfast.node.message.MessageSelector;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueCounts;
 import java.time.Duration;
@@ -37,12 +37,13 @@ final class RemoteQueue implements QueueAccess {
 
     @Override
     public CompletableFuture<QueueSubscription> subscribe(
-            boolean isExclusive, int priority, MessageSelector selector, int room, QueueSubscription.Sink sink) {
+            ConsumerOptions options, int room, QueueSubscription.Sink sink) {
         long id = link.newId();
         TemporaryCall.Subscribe.Builder terms = TemporaryCall.Subscribe.newBuilder()
-                .setExclusive(isExclusive)
-                .setPriority(priority)
-                .setSelector(selector.text())
+                .setExclusive(options.isExclusive())
+                .setDominant(options.isDominant())
+                .setPriority(options.priority())
+                .setSelector(options.selector().text())
                 .setRoom(room);
         return link.ask(id, call().setSubscribe(terms), sink)
                 .whenComplete((answer, failure) -> {

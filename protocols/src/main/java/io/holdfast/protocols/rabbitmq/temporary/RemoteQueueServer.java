@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.TemporaryEvent;
 import io.holdfast.internal.v1.TemporaryName;
 import io.holdfast.internal.v1.UseRequest;
 import io.holdfast.internal.v1.UseResponse;
+import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageSelector;
@@ -140,9 +141,13 @@ final class RemoteQueueServer extends PeerStream<TemporaryEvent> {
         onQueue(
                 call,
                 queue -> queue.subscribe(
-                        terms.getExclusive(),
-                        terms.getPriority(),
-                        MessageSelector.of(terms.getSelector()),
+                        new ConsumerOptions(
+                                "",
+                                terms.getExclusive(),
+                                terms.getPriority(),
+                                List.of(),
+                                MessageSelector.of(terms.getSelector()),
+                                terms.getDominant()),
                         terms.getRoom(),
                         new RemoteConsumer(id)),
                 (event, subscription) -> consumers.put(id, subscription));

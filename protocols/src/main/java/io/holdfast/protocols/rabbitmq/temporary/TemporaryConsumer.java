@@ -76,8 +76,7 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
             QueueAccess queue, ConsumerOptions options, MessageReceiver receiver) {
         TemporaryConsumer consumer = new TemporaryConsumer(options, receiver);
         consumer.announced = consumer.credits.available(WINDOW);
-        return queue.subscribe(
-                        options.isExclusive(), options.priority(), options.selector(), consumer.announced, consumer)
+        return queue.subscribe(options, consumer.announced, consumer)
                 .whenComplete(consumer::subscribed)
                 .thenApply(started -> consumer);
     }

@@ -14,6 +14,7 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.TypedValues;
+import io.holdfast.node.message.UnsentMessages;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -118,8 +119,8 @@ class QueueLinkTest {
         }
 
         receiver.messages.remove(0).settle(verdict);
-        assertThat(receiver.messages.get(0).mayOvertake()).isTrue();
-        receiver.messages.remove(0).settle(Verdict.UNSEEN);
+        assertThat(UnsentMessages.send(List.of(receiver.messages.remove(0)), sent -> {}))
+                .isZero();
         receiver.room.complete(null);
         link.carry();
 
