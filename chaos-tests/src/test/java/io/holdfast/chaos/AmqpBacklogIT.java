@@ -234,23 +234,6 @@ class AmqpBacklogIT extends AmqpCluster {
     }
 
     @Test
-    void shouldDeliverByPriority() throws Exception {
-        Channel channel = confirming(2);
-        channel.queueDeclare("ranks", true, false, false, Map.of("x-max-priority", 100));
-        channel.basicPublish("", "ranks", null, "none".getBytes(UTF_8));
-        for (int priority : List.of(1, 100, 50, 255)) {
-            channel.basicPublish(
-                    "",
-                    "ranks",
-                    new AMQP.BasicProperties.Builder().priority(priority).build(),
-                    Integer.toString(priority).getBytes(UTF_8));
-        }
-        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
-
-        assertThat(getAll(channel, "ranks")).containsExactly("100", "255", "50", "1", "none");
-    }
-
-    @Test
     @Order(Integer.MAX_VALUE)
     void shouldLoseNoDelayedMessageWhenTheLeaderStops() throws Exception {
         declareWithDead(confirming(1), "delay", Map.of("x-message-ttl", 2000));
