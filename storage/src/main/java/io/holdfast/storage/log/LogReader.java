@@ -3,6 +3,7 @@ package io.holdfast.storage.log;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * The part of a log that readers use. {@link PartitionLog} documents the operations. Thread-safe without locks: if a segment was deleted
@@ -68,12 +69,12 @@ final class LogReader {
     }
 
     /** A look-up in the indexes of segments. */
-    private interface Question {
-        long of(List<Segment> all) throws IOException;
+    private interface Question<T> {
+        T of(List<Segment> all) throws IOException;
     }
 
     /** Repeats a look-up if a segment was deleted during it. */
-    private long ask(Question question) throws IOException {
+    private <T> T ask(Question<T> question) throws IOException {
         while (true) {
             List<Segment> all = segments.current();
             try {
@@ -110,6 +111,17 @@ final class LogReader {
                 end = all.get(i).recordsEnd(untilOffset);
             }
             return Math.max(end, offsets.start());
+        });
+    }
+
+    RecordCount count(long from, long until, long compactedTo, IntPredicate mayRead) throws IOException {
+        return ask(all -> {
+            long start = Math.max(from, offsets.start());
+            RecordCount sum = RecordCount.NONE;
+            for (Segment segment : all.subList(holding(all, start), all.size())) {
+                sum = sum.plus(segment.counts().count(start, until, compactedTo, mayRead));
+            }
+            return sum;
         });
     }
 

@@ -100,6 +100,24 @@ final class OffsetSet {
         return size;
     }
 
+    /** How many offsets in [from, until) the set has. */
+    long count(long from, long until) {
+        long sum = 0;
+        int found = Arrays.binarySearch(starts, 0, count, from >> WORD_SHIFT);
+        for (int i = Math.max(0, found >= 0 ? found : -found - 2);
+                i + 1 < count && starts[i] << WORD_SHIFT < until;
+                i++) {
+            sum += bitsBefore(patterns[i], Math.min(until, starts[i + 1] << WORD_SHIFT))
+                    - bitsBefore(patterns[i], Math.max(from, starts[i] << WORD_SHIFT));
+        }
+        return sum;
+    }
+
+    /** The size of a set that repeats this pattern up to an offset. */
+    private static long bitsBefore(long pattern, long offset) {
+        return Long.bitCount(pattern) * (offset >> WORD_SHIFT) + Long.bitCount(pattern & ~(ALL << offset));
+    }
+
     boolean has(long offset) {
         return hasAny(offset, offset + 1);
     }

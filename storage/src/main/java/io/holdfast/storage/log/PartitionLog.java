@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -378,6 +379,16 @@ public final class PartitionLog implements Closeable {
      */
     public long recordsEnd(long untilOffset) throws IOException {
         return reader.recordsEnd(untilOffset);
+    }
+
+    /**
+     * How many records exist in [from, until).
+     *
+     * @param compactedTo from this offset on, each offset has got a record when it was appended
+     * @param mayRead is asked before each read of so many bytes. If it refuses, the result is an upper bound, and a later call continues
+     */
+    public RecordCount count(long from, long until, long compactedTo, IntPredicate mayRead) throws IOException {
+        return reader.count(from, until, compactedTo, mayRead);
     }
 
     /**

@@ -34,6 +34,7 @@ final class Segment implements Closeable {
     private final Path directory;
     private final GrowingFile data;
     private final BatchIndex index;
+    private final SegmentCounts counts = new SegmentCounts(this);
     private volatile long appliedBytes;
     private volatile long baseOffset = -1;
     /** -1 until a batch is added after the segment was opened, unless it has removed records. */
@@ -253,6 +254,10 @@ final class Segment implements Closeable {
 
     Path file() {
         return data.path();
+    }
+
+    SegmentCounts counts() {
+        return counts;
     }
 
     BatchIndex index() {

@@ -301,6 +301,12 @@ class PartitionLogSimulationTest {
             }
             assertThat(Batches.readAll(log, 1 + random.nextInt(2000))).isEqualTo(expected);
             int until = Math.max(modelStart, model.size() - (int) applied % 30);
+            int from = Math.min(until, modelStart + (int) applied % 7);
+            long compactedTo = applied % 3 * model.size() / 2;
+            long records = until - from - gone.get(from, until).cardinality();
+            RecordCount unread = log.count(from, until, compactedTo, bytes -> false);
+            assertThat(unread.records()).isBetween(records, unread.isUpperBound() ? until - from : records);
+            assertThat(log.count(from, until, compactedTo, bytes -> true)).isEqualTo(RecordCount.exactly(records));
             long end = Math.max(modelStart, gone.previousClearBit(until - 1) + 1);
             // A batch that still has a record may count whole, also if that record is beyond the limit.
             int wholeEnd = endOfBatch(gone.previousClearBit(endOfBatch(until - 1) - 1));
