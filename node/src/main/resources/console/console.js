@@ -2,6 +2,7 @@ import { allowed, isLoginNeeded, logout, recognize, user } from './lib/access.js
 import { ApiError, NO_ANSWER, session } from './lib/api.js';
 import { html, nothing, render } from './lib/html.js';
 import { Page, explain } from './lib/page.js';
+import { printable } from './lib/printable.js';
 import login from './pages/login.js';
 
 /** Addresses after the #, and the modules that show them. "*" stands for a name. */
@@ -87,7 +88,7 @@ async function open() {
     const module = await load(route[1]);
     if (page === opened) {
       module.default(opened);
-      document.title = [names.join(' / '), SECTIONS.find(([name]) => name === parts[0])?.[1], 'Holdfast'].filter(Boolean).join(' · ');
+      document.title = [printable(names.join(' / ')), SECTIONS.find(([name]) => name === parts[0])?.[1], 'Holdfast'].filter(Boolean).join(' · ');
       outlet.focus({ preventScroll: true });
     }
   } else {

@@ -45,6 +45,13 @@ function nodes(cluster) {
       link: '#/cluster',
     });
   }
+  if (cluster.highestFeatureLevel > cluster.featureLevel) {
+    found.push({
+      isBad: false,
+      text: `The feature level can be raised from ${cluster.featureLevel} to ${cluster.highestFeatureLevel}.`,
+      advice: 'The command holdfast cluster upgrade enables the new features. After that, you cannot go back to the previous version.',
+    });
+  }
   for (const { node, reachable, notReady, state, arriving, leaving } of cluster.nodes) {
     if (!reachable) {
       found.push({

@@ -1,7 +1,13 @@
 import { html } from './html.js';
+import { printable } from './printable.js';
 
-/** Quotes an argument for a shell, if it needs it. */
-export const quote = (text) => (/^(?!=)[\w@%+=:,./-]+$/.test(text) ? text : `'${String(text).replaceAll("'", "'\\''")}'`);
+/** Quotes an argument for a shell, if it needs it. Invisible characters become escapes, so that the command works as it is shown. */
+export function quote(text) {
+  if (printable(String(text)) !== String(text)) {
+    return `$'${encodeURIComponent(text.toWellFormed()).replaceAll("'", '%27').replaceAll('!', '%21').replaceAll('%', '\\x')}'`;
+  }
+  return /^(?!=)[\w@%+=:,./-]+$/.test(text) ? text : `'${String(text).replaceAll("'", "'\\''")}'`;
+}
 
 /**
  * A command line. Options without a value are left out; true stands for an option that takes none.

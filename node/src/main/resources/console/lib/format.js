@@ -54,6 +54,12 @@ export function duration(number) {
   }).join(' ');
 }
 
+/** When a group will have caught up in all its partitions, as their leaders predict it; undefined if one has no forecast. */
+export function forecast(partitions) {
+  const longest = Math.max(0, ...partitions.map((one) => seconds(one.drain) ?? Infinity));
+  return longest === Infinity ? undefined : longest;
+}
+
 /** The shortest form that the command line understands: 7d, 90s, 1500ms. */
 export function span(number) {
   const ms = Math.round(number * 1000);

@@ -1,11 +1,35 @@
 // The version of lit-html is named only here and in the pom.
-import { Directive, directive } from '/webjars/lit-html/3.3.2/directive.js';
+import { Directive, PartType, directive } from '/webjars/lit-html/3.3.2/directive.js';
 import {
   getCommittedValue, insertPart, removePart, setChildPartValue, setCommittedValue,
 } from '/webjars/lit-html/3.3.2/directive-helpers.js';
-import { noChange } from '/webjars/lit-html/3.3.2/lit-html.js';
+import { html as litHtml, noChange } from '/webjars/lit-html/3.3.2/lit-html.js';
+import { byDirection, isPlain, printable } from './printable.js';
 
-export { html, nothing, render } from '/webjars/lit-html/3.3.2/lit-html.js';
+export { nothing, render } from '/webjars/lit-html/3.3.2/lit-html.js';
+
+/** Makes text printable where people read it, and isolates its direction. Links and the values of inputs keep their characters. */
+const usersText = directive(class extends Directive {
+  update(part, [value]) {
+    return part.type === PartType.CHILD ? this.render(value) : part.name === 'title' ? printable(String(value)) : value;
+  }
+
+  render(value) {
+    if (typeof value !== 'string') {
+      return Array.isArray(value) ? value.map((item) => this.render(item)) : value;
+    }
+    return byDirection(printable(value)).map((text, i) => (i % 2 === 0 ? text : litHtml`<bdi>${text}</bdi>`));
+  }
+});
+
+/** @type {(value: unknown) => boolean} */
+const needsCare = (value) => (typeof value === 'string' ? !isPlain(value) : Array.isArray(value) && value.some(needsCare));
+
+/**
+ * The template of all pages. No text in it can change the direction of another, so a page need not know which values come from users.
+ * @type {(strings: TemplateStringsArray, ...values: unknown[]) => object}
+ */
+export const html = (strings, ...values) => litHtml(strings, ...values.map((value) => (needsCare(value) ? usersText(value) : value)));
 
 /**
  * A list whose items keep their elements while others come and go. The directive of lit-html with this name leaves a comment in the page

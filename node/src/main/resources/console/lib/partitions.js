@@ -10,7 +10,8 @@ const RATE_SECONDS_MIN = 2;
  * @property {number} partition
  * @property {string} start first offset that is stored
  * @property {string} end offset of the next record
- * @property {number} skipped how many offsets between them a recovery or a restore has skipped
+ * @property {number} records how many of the offsets between them have a record
+ * @property {boolean} isUpperBound whether there can be fewer records
  * @property {string} [stableOffset] where readers stop, if an open transaction holds them back
  * @property {string} [oldestTransaction] id of that transaction; empty if the user may not see it
  * @property {number} bytes on the disk of one replica
@@ -65,7 +66,8 @@ export class PartitionStates {
   total(topic) {
     const all = this.of(topic);
     return all.length === 0 ? undefined : {
-      records: all.reduce((sum, one) => sum + minus(one.end, one.start) - one.skipped, 0),
+      records: all.reduce((sum, one) => sum + one.records, 0),
+      isUpperBound: all.some((one) => one.isUpperBound),
       bytes: all.reduce((sum, one) => sum + one.bytes, 0),
       rate: all.some((one) => one.rate === undefined) ? undefined : all.reduce((sum, one) => sum + one.rate, 0),
     };
@@ -75,13 +77,15 @@ export class PartitionStates {
 /** The leader knows the end of the log. If there is none, the replica with the longest log does. */
 function add(states, node, status) {
   const { partition: { topic, partition }, role, logStartOffset, highWatermark, stableOffset, oldestTransaction, bytesOnDisk, damage } = status;
-  const skipped = Number(status.skippedOffsets ?? 0);
+  // Nodes of older versions do not count.
+  const records = Number(status.records ?? minus(highWatermark, logStartOffset) - Number(status.skippedOffsets ?? 0));
+  const isUpperBound = status.records === undefined || status.recordsIsUpperBound;
   const key = `${topic}/${partition}`;
-  const known = states.get(key) ?? { topic, partition, start: '0', end: '0', skipped: 0, bytes: 0, replicas: [] };
+  const known = states.get(key) ?? { topic, partition, start: '0', end: '0', records: 0, isUpperBound: false, bytes: 0, replicas: [] };
   const isBetter = role === 'LEADER'
     || (!known.replicas.some((one) => one.role === 'LEADER') && minus(highWatermark, known.end) >= 0);
   known.replicas.push({ node, role, end: highWatermark, damage });
   states.set(key, isBetter
-    ? { ...known, start: logStartOffset, end: highWatermark, skipped, stableOffset, oldestTransaction, bytes: Number(bytesOnDisk) }
+    ? { ...known, start: logStartOffset, end: highWatermark, records, isUpperBound, stableOffset, oldestTransaction, bytes: Number(bytesOnDisk) }
     : known);
 }

@@ -55,7 +55,7 @@ export default function open(page) {
     ${engineSection(engine, may.operate, reload)}
     <h2>Events</h2>
     ${events.length === 0 ? empty('Nothing has happened yet.')
-    : html`<ol class="events">${events.toReversed().map((event) => html`<li>${time(event.time)}<span>${event.text}</span></li>`)}</ol>`}`));
+    : html`<ol class="events">${events.toReversed().map((event) => html`<li>${time(event.time)}<span>${event.displayText || event.text}</span></li>`)}</ol>`}`));
 }
 
 function disk(history, node) {

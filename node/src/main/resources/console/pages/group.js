@@ -3,7 +3,7 @@ import { describeGroup, post } from '../lib/api.js';
 import { GroupConsumers, clientLink } from '../lib/clients.js';
 import { holdfast } from '../lib/command.js';
 import { ask } from '../lib/dialog.js';
-import { count, counted, duration, perSecond, seconds } from '../lib/format.js';
+import { count, counted, duration, forecast, perSecond, seconds } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
 import { movePlan, positionFields } from '../lib/seek.js';
 import { badge, empty, figure, table } from '../lib/table.js';
@@ -44,12 +44,11 @@ export default function open(page) {
 function figures(partitions) {
   const sum = (field) => partitions.reduce((total, one) => total + Number(one[field]), 0);
   const slowest = Math.max(0, ...partitions.map((one) => seconds(one.lagTime) ?? 0));
-  const isDraining = partitions.every((one) => Number(one.lag) === 0 || one.drain);
-  const drain = Math.max(0, ...partitions.map((one) => seconds(one.drain) ?? 0));
+  const drain = forecast(partitions);
   return html`<section class="figures" aria-label="Now">
-    ${figure('Behind', counted(sum('lag'), 'record'))}
+    ${figure('Behind', counted(sum('lag'), 'record'), partitions.some((one) => one.error) ? 'or more: a partition does not answer' : undefined)}
     ${figure('Time behind', slowest > 0 ? duration(slowest) : '–')}
-    ${figure('Done in', sum('lag') === 0 ? 'now' : isDraining ? duration(drain) : 'never', 'at the rates of the last minute')}
+    ${figure('Done in', drain === undefined ? '–' : drain === 0 ? 'now' : duration(drain), drain === undefined ? 'no forecast' : 'at the rates of the last minute')}
     ${figure('Written', perSecond(sum('producedPerSecond')))}
     ${figure('Finished', perSecond(sum('consumedPerSecond')))}
   </section>`;

@@ -60,7 +60,7 @@ export default function open(page) {
     ${nodes(cluster, history)}
     <h2>Latest events</h2>
     ${events.length === 0 ? empty('Nothing has happened yet.') : html`<ol class="events">${events.slice(-EVENTS_SHOWN).reverse()
-    .map((event) => html`<li>${time(event.time)}<span>${event.text}</span></li>`)}</ol>
+    .map((event) => html`<li>${time(event.time)}<span>${event.displayText || event.text}</span></li>`)}</ol>
       <p><a href="#/cluster">All events</a></p>`}`
     : html`<h1>Overview</h1><p class="loading">Loading…</p>`));
 }

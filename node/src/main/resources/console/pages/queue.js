@@ -5,7 +5,7 @@ import { holdfast } from '../lib/command.js';
 import { DeadLetters } from '../lib/dead-letters.js';
 import { deadLetters } from '../lib/dead-letter-view.js';
 import { ask } from '../lib/dialog.js';
-import { count, counted, duration, perSecond, seconds, time, words } from '../lib/format.js';
+import { count, counted, duration, forecast, perSecond, seconds, time, words } from '../lib/format.js';
 import { html, nothing } from '../lib/html.js';
 import { leaseOne } from '../lib/lease.js';
 import { explain } from '../lib/page.js';
@@ -125,8 +125,8 @@ export default function open(page) {
 function figures(partitions, hasStalled) {
   const sum = (field) => partitions.reduce((total, one) => total + Number(one[field]), 0);
   const most = (field) => Math.max(0, ...partitions.map((one) => seconds(one[field]) ?? 0));
-  const isDone = sum('ready') + sum('leased') + sum('waiting') === 0;
-  const isDraining = partitions.every((one) => one.drain || Number(one.ready) + Number(one.leased) + Number(one.waiting) === 0);
+  const isDone = sum('ready') + sum('leased') + sum('waiting') + sum('parked') === 0 && !partitions.some((one) => one.error);
+  const drain = forecast(partitions);
   return html`<section class="figures" aria-label="Now">
     ${figure('Ready', count(sum('ready')), partitions.some((one) => one.readyIsUpperBound) ? 'at most' : undefined)}
     ${figure('Leased', count(sum('leased')), 'a worker has them')}
@@ -135,8 +135,7 @@ function figures(partitions, hasStalled) {
     ${figure('Dead', count(sum('dead')))}
     ${figure('Oldest', most('oldestAge') > 0 ? duration(most('oldestAge')) : '–')}
     ${figure('Settled', perSecond(sum('settledPerSecond')), isDone ? 'nothing is left' : hasStalled ? 'a consumer is stalled'
-      : sum('ready') <= sum('leased') ? 'the workers keep up'
-      : isDraining ? `done in ${duration(most('drain'))}` : 'the backlog does not shrink')}
+      : drain === undefined ? 'no forecast' : drain === 0 ? 'the workers keep up' : `done in ${duration(drain)}`)}
   </section>`;
 }
 

@@ -49,7 +49,7 @@ export default function open(page) {
 
   page.show(() => (topic === undefined ? html`<h1>${name}</h1><p class="loading">Loading…</p>` : html`
     <p class="path"><a href="#/topics">Topics</a></p>
-    <div class="title"><h1>${name}</h1>
+    <div class="title"><h1>${topic.displayName || name}</h1>
       <a class="button" href="#/topics/${name}/records">Records</a>
       ${may.publish && !isReadOnly(topic) ? html`<button @click=${() => produce(name, measure)}>Produce</button>` : nothing}
       ${may.alter ? html`<button @click=${() => change(topic, reload)}>Change</button>` : nothing}
@@ -67,7 +67,7 @@ export default function open(page) {
 }
 
 const figures = (topic, total) => html`<section class="figures" aria-label="Now">
-  ${figure('Records', total ? count(total.records) : '–')}
+  ${figure('Records', total ? count(total.records) : '–', total?.isUpperBound ? 'at most' : undefined)}
   ${figure('Written', total ? perSecond(total.rate) : '–')}
   ${figure('Size', total ? bytes(total.bytes) : '–', 'on one replica')}
   ${figure('Keeps', retention(topic.config))}
@@ -96,7 +96,7 @@ function size(state, config) {
 const groupColumns = [
   {
     head: 'Group',
-    cell: (one) => html`<a href=${one.kind === 'QUEUE' ? `#/queues/${one.topic}/${one.group}` : `#/groups/${encodeURIComponent(one.group)}`}>${one.group}</a>
+    cell: (one) => html`<a href=${one.kind === 'QUEUE' ? `#/queues/${one.topic}/${one.group}` : `#/groups/${encodeURIComponent(one.group)}`}>${one.displayName || one.group}</a>
       ${badge(one.kind === 'QUEUE' ? 'queue' : 'consumers')}`,
   },
   { head: 'Not finished', number: true, cell: (one) => counted(one.records, 'record') },
@@ -162,7 +162,8 @@ function trim(name, state, done) {
     command: ({ offset = end }) => holdfast(['topic', 'trim', name, state.partition, offset]),
     plan: async ({ offset }) => {
       const { records: [next] } = await get(path`/v1/topics/${name}/partitions/${state.partition}/records`, { 'start.offset': offset, recordsMax: 1 });
-      return html`This deletes <strong>${counted(minus(offset, state.start), 'record')}</strong>${next
+      const { offsets: [before] } = await post('/v1/offsets:lookup', { partitions: [{ topic: name, partition: state.partition }], at: { offset }, countRecords: true });
+      return html`This deletes <strong>${counted(before.recordsBefore ?? minus(offset, state.start), 'record')}</strong>${next
         ? html`, all before the one of ${time(next.appendTime)}` : ', all that there are'}. It cannot be undone.`;
     },
     action: 'Delete these records',

@@ -41,7 +41,7 @@ export default function open(page) {
   };
   const columns = [
     { head: 'Topic', cell: (topic) => html`<a href="#/topics/${topic.name}"><strong>${topic.displayName || topic.name}</strong></a> ${topic.deadLetters ? badge('dead letters') : nothing} ${isReadOnly(topic) ? badge('mirror') : nothing}` },
-    { head: 'Records', number: true, cell: (topic) => total(topic, 'records', count) },
+    { head: 'Records', number: true, cell: (topic) => `${states.total(topic.name)?.isUpperBound ? '≤ ' : ''}${total(topic, 'records', count)}` },
     { head: 'Written', number: true, hint: 'Records written per second', cell: (topic) => total(topic, 'rate', perSecond) },
     { head: 'Size', number: true, hint: 'On the disk of one replica', cell: (topic) => total(topic, 'bytes', bytes) },
     { head: 'Partitions', number: true, value: (topic) => topic.config.partitions, cell: (topic) => count(topic.config.partitions) },

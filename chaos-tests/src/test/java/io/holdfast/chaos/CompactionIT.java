@@ -80,6 +80,14 @@ class CompactionIT extends HealthyCluster {
                         .get(0))
                 .contains("compaction");
         List<String> left = records.expected(true);
+        assertThat(client.queueGroups()
+                        .describe("worked", "late")
+                        .partitions()
+                        .get(0)
+                        .ready())
+                .isEqualTo(left.size());
+        assertThat(CommandLineRun.run(0, "topic", "delete", "worked", "--plan", "-a", cluster.address(1)))
+                .contains(", " + left.size() + " records");
         List<String> late = new ArrayList<>();
         try (QueueConsumer consumer = client.newQueueConsumer(QueueSettings.of("worked", "late"))) {
             while (late.size() < left.size()) {

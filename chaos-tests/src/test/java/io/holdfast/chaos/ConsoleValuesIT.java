@@ -2,14 +2,18 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.record.DeclaredNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The console passes values to the node as they were typed. */
+/** The console passes values to the node as they were typed, and shows figures and names as they are. */
 class ConsoleValuesIT extends HealthyCluster {
     @BeforeAll
     static void start() throws IOException {
@@ -39,6 +43,52 @@ class ConsoleValuesIT extends HealthyCluster {
         assertThat(config().retainFor()).isEqualTo(Duration.ofDays(14));
         assertThat(config().retainBytes()).isZero();
         assertThat(config().subjects()).containsExactly("audit.>", "logins.*");
+    }
+
+    @Test
+    void shouldShowTheRecordsOfABucketAndKeepNamesInTheirPlace() throws IOException {
+        String bucket = DeclaredNames.ofJetStream("a b\u202ec");
+        client.topics()
+                .create(
+                        bucket,
+                        TopicConfig.builder().stream(StreamConfig.builder()
+                                        .subjectRecordsMax(4)
+                                        .build())
+                                .build());
+        try (Producer producer = client.newProducer()) {
+            for (int i = 0; i < 300; i++) {
+                producer.send(ProducerRecord.of(bucket, null, new byte[1]));
+            }
+        }
+
+        try (Browser browser = Browser.open(cluster.httpUrl(1))) {
+            browser.go("");
+            browser.see("topic 'a b\\u202ec' was created");
+            browser.go("topics/" + bucket);
+            browser.see("Records\n4\n");
+            assertThat(browser.texts("h1")).containsExactly("a b\\u202ec");
+            browser.click("Trim");
+            browser.see("This deletes 4 records");
+
+            assertThat(browser.run("""
+        const load = (name) => import(new URL(`lib/${name}.js`, document.querySelector('script[src$="console.js"]').src));
+        return Promise.all([load('html'), load('command')]).then(([{ html, render }, { quote }]) => {
+          const [box, name] = [document.createElement('div'), 'x\\u202e'];
+          render(html`<p title=${name}>${[name, ' of שלום עולם, 3 records']}</p><input .value=${name}>`, box);
+          const [p, bdi, input] = box.querySelectorAll('*');
+          return [p.title, p.textContent, bdi.textContent, input.value, quote(name)];
+        });
+        """))
+                    .isEqualTo(List.of(
+                            "x\\u202e",
+                            "x\\u202e of שלום עולם, 3 records",
+                            "שלום עולם",
+                            "x\u202e",
+                            "$'x\\xE2\\x80\\xAE'"));
+            assertThat(browser.errors()).isEmpty();
+        }
+        assertThat(CommandLineRun.run(0, "cluster", "events", "-a", cluster.address(1)))
+                .contains("topic 'a b\\u202ec' was created");
     }
 
     private static TopicConfig config() {

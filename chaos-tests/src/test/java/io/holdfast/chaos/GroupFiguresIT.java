@@ -16,6 +16,7 @@ import io.holdfast.client.ReplicaRole;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +98,35 @@ class GroupFiguresIT extends HealthyCluster {
         if (!"shared".equals(System.getenv("HOLDFAST_PARTITIONS_ENGINE"))) {
             awaitHibernation();
             awaitSum(1, "holdfast_group_lag_records", "stream", "stream");
+        }
+    }
+
+    /** Each leader has had more dead letters than are left. */
+    @Test
+    void shouldCountTheDeadLettersAfterAPurgeOnce() {
+        client.topics().create("purged", 3, 1);
+        DeadLetters letters = client.deadLetters("purged", "queue");
+        reject(30);
+        TestCluster.await("the dead letters", PATIENCE, () -> letters.count() == 30);
+        letters.purge();
+        reject(1);
+
+        TestCluster.await(
+                "one dead letter in all partitions",
+                PATIENCE,
+                () -> client.cluster().backlogs("purged").groups().stream()
+                        .anyMatch(one -> one.records() == 0 && one.deadLetters() == 1));
+    }
+
+    private static void reject(int records) {
+        try (Producer producer = client.newProducer();
+                QueueConsumer consumer = client.newQueueConsumer(QueueSettings.of("purged", "queue"))) {
+            for (int i = 0; i < records; i++) {
+                producer.send(ProducerRecord.of("purged", new byte[] {(byte) i}, new byte[1]));
+            }
+            for (int i = 0; i < records; i++) {
+                Objects.requireNonNull(consumer.poll(PATIENCE)).reject("bad").join();
+            }
         }
     }
 

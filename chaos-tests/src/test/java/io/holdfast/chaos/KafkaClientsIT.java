@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.Compaction;
+import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.GroupBacklogs;
+import io.holdfast.client.Position;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
@@ -13,6 +16,7 @@ import io.holdfast.client.TopicConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +156,35 @@ class KafkaClientsIT extends KafkaCluster {
                 .as("seen by holdfast group describe")
                 .hasSize(4)
                 .allSatisfy(partition -> assertThat(partition.lag()).isZero());
+    }
+
+    @Test
+    void shouldGiveOneLagForPartitionsWithoutACommit() throws Exception {
+        client.topics().create("hung", 3, 3);
+        send("hung", 300);
+        try (KafkaConsumer<String, String> none = consumer(
+                        Map.of("group.id", "no-commit", "auto.offset.reset", "earliest", "enable.auto.commit", false));
+                KafkaConsumer<String, String> one = consumer(Map.of("group.id", "one-commit"))) {
+            none.subscribe(List.of("hung"));
+            poll(none, 1);
+            List<Long> ends = client.topics().offsets("hung", Position.latest());
+            one.commitSync(
+                    Map.of(new TopicPartition("hung", ends.indexOf(Collections.max(ends))), new OffsetAndMetadata(1)));
+            Map<String, Long> lags = Map.of("no-commit", 300L, "one-commit", 299L);
+
+            lags.forEach((group, lag) -> assertThat(client.consumerGroups().describe(group).partitions().stream()
+                            .mapToLong(ConsumerGroupDescription.Partition::lag)
+                            .sum())
+                    .isEqualTo(lag));
+            assertThat(client.consumerGroups().describe("no-commit").partitions())
+                    .hasSize(3)
+                    .noneMatch(partition -> partition.member().isEmpty());
+            TestCluster.await(
+                    "the same backlogs",
+                    TestCluster.PATIENCE,
+                    () -> lags.equals(client.cluster().backlogs("hung").groups().stream()
+                            .collect(Collectors.toMap(GroupBacklogs.Backlog::group, GroupBacklogs.Backlog::records))));
+        }
     }
 
     /** The last offset that was committed counts, though many are committed at a time. */

@@ -147,7 +147,7 @@ final class ClusterCommand extends CommandGroup {
             long after = 0;
             do {
                 for (ClusterEvent event : client.cluster().events(after, follow ? EVENT_WAIT : Duration.ZERO)) {
-                    Output.line(event.time() + "  " + event.text());
+                    Output.line(event.time() + "  " + event.displayText());
                     after = event.number();
                 }
             } while (follow);

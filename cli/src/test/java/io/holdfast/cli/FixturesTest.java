@@ -98,6 +98,15 @@ class FixturesTest {
             state.assertRecordsAndGroups(age());
             state.assertLeasesAndUsers();
             assertThat(client.cluster().describe().featureLevel()).isEqualTo(level);
+            if (engine.equals("ratis") && end.equals("stopped")) {
+                assertThat(new String(
+                                        CommandRun.of("doctor", "-a", node.address())
+                                                .out(),
+                                        UTF_8)
+                                .contains(
+                                        "the feature level can be raised from " + level + " to " + FeatureLevel.KNOWN))
+                        .isEqualTo(level < FeatureLevel.KNOWN);
+            }
             assertThat(producer.send(ProducerRecord.of("orders", null, new byte[1]))
                             .join()
                             .offset())

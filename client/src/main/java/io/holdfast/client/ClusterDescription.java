@@ -12,6 +12,7 @@ import java.util.List;
  * @param featureLevel what nodes may write: see {@link ClusterAdmin#raiseFeatureLevel}
  * @param replicas those on the node that answered
  * @param answered the node that answered, as far as only that node knows
+ * @param highestFeatureLevel the level to which the cluster can be raised now
  */
 public record ClusterDescription(
         String id,
@@ -21,7 +22,20 @@ public record ClusterDescription(
         int partitions,
         int featureLevel,
         List<ReplicaDescription> replicas,
-        AnsweringNode answered) {
+        AnsweringNode answered,
+        int highestFeatureLevel) {
+    /** For a cluster whose feature level cannot be raised. */
+    public ClusterDescription(
+            String id,
+            List<NodeDescription> nodes,
+            int metadataLeader,
+            int topics,
+            int partitions,
+            int featureLevel,
+            List<ReplicaDescription> replicas,
+            AnsweringNode answered) {
+        this(id, nodes, metadataLeader, topics, partitions, featureLevel, replicas, answered, featureLevel);
+    }
 
     /**
      * What a node reports about itself.

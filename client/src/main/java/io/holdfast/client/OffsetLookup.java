@@ -27,34 +27,40 @@ final class OffsetLookup {
     }
 
     List<Long> offsets(List<TopicPartition> partitions, Position at, boolean uncommitted) {
-        return lookUp(partitions, at, uncommitted).stream()
+        return lookUp(request(partitions, at).setUncommitted(uncommitted).build()).stream()
                 .map(PartitionOffset::getOffset)
                 .toList();
     }
 
-    /** How many offsets before a position the logs have together, without those that were skipped. */
+    /** How many records before a position the logs have together. For older nodes, it counts the offsets that were not skipped. */
     long countBefore(List<TopicPartition> partitions, Position at) {
         List<Long> starts = offsets(partitions, Position.earliest());
-        List<PartitionOffset> ends = lookUp(partitions, at, false);
+        List<PartitionOffset> ends =
+                lookUp(request(partitions, at).setCountRecords(true).build());
         return IntStream.range(0, ends.size())
-                .mapToLong(
-                        i -> Math.max(0, ends.get(i).getOffset() - ends.get(i).getSkippedBefore() - starts.get(i)))
+                .mapToLong(i -> ends.get(i).hasRecordsBefore()
+                        ? ends.get(i).getRecordsBefore()
+                        : Math.max(0, ends.get(i).getOffset() - ends.get(i).getSkippedBefore() - starts.get(i)))
                 .sum();
     }
 
     List<List<Long>> skipped(List<TopicPartition> partitions) {
-        return lookUp(partitions, Position.latest(), true).stream()
+        return lookUp(request(partitions, Position.latest())
+                        .setUncommitted(true)
+                        .build())
+                .stream()
                 .map(PartitionOffset::getSkippedList)
                 .toList();
     }
 
-    private List<PartitionOffset> lookUp(List<TopicPartition> partitions, Position at, boolean uncommitted) {
-        LookupOffsetsRequest request = LookupOffsetsRequest.newBuilder()
+    private static LookupOffsetsRequest.Builder request(List<TopicPartition> partitions, Position at) {
+        return LookupOffsetsRequest.newBuilder()
                 .setAt(CommonMessages.toProto(at))
-                .setUncommitted(uncommitted)
                 .addAllPartitions(
-                        partitions.stream().map(CommonMessages::toProto).toList())
-                .build();
+                        partitions.stream().map(CommonMessages::toProto).toList());
+    }
+
+    private List<PartitionOffset> lookUp(LookupOffsetsRequest request) {
         long started = System.nanoTime();
         while (true) {
             List<PartitionOffset> found = calls.repeat(
@@ -66,7 +72,7 @@ final class OffsetLookup {
             }
             long elapsed = System.nanoTime() - started;
             boolean behind = failure.reason() == ErrorReason.PARTITION_NOT_FOUND
-                    && partitions.size() > 1
+                    && request.getPartitionsCount() > 1
                     && elapsed < METADATA_DELAY.toNanos();
             if (!(failure.isRetryable() || behind) || elapsed > calls.timeout().toNanos()) {
                 throw failure;

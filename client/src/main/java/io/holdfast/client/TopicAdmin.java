@@ -257,7 +257,7 @@ public final class TopicAdmin {
         return lookup.offset(partition, at);
     }
 
-    /** How many records these partitions have before a position. Aborted and compacted records count; offsets that a recovery skipped do not. */
+    /** How many records these partitions have before a position. For a large compacted log, it can be an upper bound. */
     public long countBefore(List<TopicPartition> partitions, Position at) {
         return lookup.countBefore(partitions, at);
     }

@@ -45,6 +45,7 @@ import io.holdfast.node.subject.service.SubjectServices;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.QueueGroupServiceGrpc;
 import java.io.IOException;
 
 /** What a node offers to clients. Each feature has a line here, and adds its own operations. Foreign protocols are plugins. */
@@ -115,7 +116,10 @@ final class NodeServices {
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
         steps.started("retention", new Retention(node, consumers, consumerGroups.trims(), log.holders()));
         steps.started("streams", new StreamServices(node, log, queueGroups.idle()));
-        GroupFigures backlogs = steps.started("metrics of groups", new GroupFigures(node, consumers));
+        GroupFigures backlogs = steps.started(
+                "metrics of groups",
+                new GroupFigures(
+                        node, consumers, operations.unary(QueueGroupServiceGrpc.getDescribeQueueGroupMethod())));
         base.figures.register(backlogs);
         base.figures.register(new TopicFigures(node));
         base.figures.register(new MirrorFigures(state));

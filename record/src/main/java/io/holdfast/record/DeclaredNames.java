@@ -38,6 +38,11 @@ public final class DeclaredNames {
             Pattern.compile("\\.\\.?|__consumer-groups|(__holdfast|_ns\\.).*", Pattern.DOTALL);
     private static final Pattern ESCAPED_ASCII = Pattern.compile(ESCAPE + "([0-7][0-9A-F])");
     private static final Pattern ESCAPED_BYTES = Pattern.compile("(?:" + ESCAPE + "[0-9A-F]{2})++");
+
+    /** A digest, with the escape before it if that is incomplete. */
+    private static final Pattern CUT_END =
+            Pattern.compile("(?:" + ESCAPE + "[0-9A-F]?)?" + DIGEST + "[0-9a-f]{" + DIGEST_CHARACTERS + "}");
+
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private DeclaredNames() {}
@@ -79,6 +84,11 @@ public final class DeclaredNames {
                 ? new QueueAddress(ROOT, unescaped(topic))
                 : new QueueAddress(
                         unescaped(topic.substring(NAMESPACE.length(), dot)), unescaped(topic.substring(dot + 1)));
+    }
+
+    /** Like {@link #queue}, but for people. An ellipsis stands for the part of a long name that only a digest has. */
+    public static QueueAddress readable(String stored) {
+        return queue(stored.contains(DIGEST) ? CUT_END.matcher(stored).replaceAll("…") : stored);
     }
 
     private static String unescaped(String name) {

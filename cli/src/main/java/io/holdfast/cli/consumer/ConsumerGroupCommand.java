@@ -127,7 +127,7 @@ public final class ConsumerGroupCommand extends CommandGroup {
                         partition.lagTime() != null ? TimeSpans.text(partition.lagTime()) : "0s",
                         String.format(Locale.ROOT, "%.1f", partition.producedPerSecond()),
                         String.format(Locale.ROOT, "%.1f", partition.consumedPerSecond()),
-                        partition.drain() != null ? TimeSpans.text(partition.drain()) : "never",
+                        partition.drain() != null ? TimeSpans.text(partition.drain()) : "-",
                         owner(partition));
             }
             table.print();

@@ -68,6 +68,7 @@ final class ClusterExamination {
             metadata(statuses);
         }
         versions();
+        featureLevel(first);
         states(statuses, isAvailable);
         views.forEach((node, view) -> disk(node, view.answered()));
         replicas();
@@ -195,6 +196,15 @@ final class ClusterExamination {
                 nodes.values().stream().map(NodeDescription::version).collect(Collectors.toCollection(TreeSet::new));
         if (versions.size() > 1) {
             findings.warning("nodes run several versions: " + versions, "finish the upgrade");
+        }
+    }
+
+    private void featureLevel(ClusterDescription cluster) {
+        if (cluster.highestFeatureLevel() > cluster.featureLevel()) {
+            findings.warning(
+                    "the feature level can be raised from " + cluster.featureLevel() + " to "
+                            + cluster.highestFeatureLevel(),
+                    "holdfast cluster upgrade enables the new features; after that, you cannot go back to the previous version");
         }
     }
 
@@ -397,11 +407,9 @@ final class ClusterExamination {
                     name + " has parked " + parked + " records, and does not deliver later records of their keys",
                     "holdfast queue peek --state parked shows them, holdfast queue decide settles or retries them");
         }
-        long letters =
-                dead == 0 ? 0 : client.deadLetters(group.topic(), group.name()).count();
-        if (letters > 0) {
+        if (dead > 0) {
             findings.warning(
-                    name + " has " + letters + " dead letters",
+                    name + " has " + dead + " dead letters",
                     "holdfast dlq show gives the reasons; dlq redrive delivers them again, dlq purge deletes them");
         }
     }

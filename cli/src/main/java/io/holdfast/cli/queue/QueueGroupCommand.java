@@ -176,7 +176,7 @@ public abstract class QueueGroupCommand extends CommandGroup {
                                         ? ""
                                         : " (" + partition.deadPending() + " on their way)"),
                         partition.oldestAge() != null ? TimeSpans.text(partition.oldestAge()) : "",
-                        partition.drain() != null ? TimeSpans.text(partition.drain()) : "never");
+                        partition.drain() != null ? TimeSpans.text(partition.drain()) : "-");
                 partition
                         .members()
                         .forEach(member -> members.row(member.name(), partition.partition(), member.leases()));

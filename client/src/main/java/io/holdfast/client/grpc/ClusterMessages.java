@@ -47,7 +47,8 @@ public final class ClusterMessages {
                         CommonMessages.fromProto(facts.getStarted()),
                         facts.getDiskBytes(),
                         facts.getDiskFreeBytes(),
-                        facts.getDiskFull()));
+                        facts.getDiskFull()),
+                Math.max(cluster.getFeatureLevel(), cluster.getHighestFeatureLevel()));
     }
 
     private static NodeDescription fromProto(NodeStatus status) {
@@ -173,7 +174,11 @@ public final class ClusterMessages {
     }
 
     public static ClusterEvent event(io.holdfast.v1.ClusterEvent event) {
-        return new ClusterEvent(event.getNumber(), CommonMessages.fromProto(event.getTime()), event.getText());
+        return new ClusterEvent(
+                event.getNumber(),
+                CommonMessages.fromProto(event.getTime()),
+                event.getText(),
+                event.getDisplayText().isEmpty() ? event.getText() : event.getDisplayText());
     }
 
     public static ScrubStatus scrubStatus(io.holdfast.v1.ScrubStatus status) {

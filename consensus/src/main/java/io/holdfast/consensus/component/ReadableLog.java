@@ -2,6 +2,7 @@ package io.holdfast.consensus.component;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.storage.log.RecordCount;
 
 /** The records of a replica, as its components see them. Any thread; every failure is a {@link Refusal}. */
 public interface ReadableLog {
@@ -12,6 +13,11 @@ public interface ReadableLog {
 
     default SkippedOffsets skipped() {
         return SkippedOffsets.NONE;
+    }
+
+    /** How many records exist in [from, until). May read from disk. */
+    default RecordCount count(long from, long until) {
+        return RecordCount.atMost(skipped().used(from, until));
     }
 
     /** The offset after the last record before this offset that exists, or the start of the log. */

@@ -3,6 +3,7 @@ package io.holdfast.consensus.consumer;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.Rates;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
@@ -14,10 +15,12 @@ import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports to operators on the state of a shard's consumer groups. Any thread. */
 public final class ConsumerGroupViews {
@@ -111,6 +114,20 @@ public final class ConsumerGroupViews {
     public List<ConsumerGroup> list() {
         return shard.askEvenIfHibernated(
                 table -> table.states().stream().map(ConsumerGroupViews::api).toList());
+    }
+
+    /** The positions of all groups. The map has the ids of the topics that the members of a gateway read, by group. */
+    public List<ConsumerGroupPositions> positions(Map<String, Set<Long>> alsoRead) {
+        return shard.askEvenIfHibernated(table -> Stream.concat(
+                        table.states().stream().map(ConsumerGroupState::name), alsoRead.keySet().stream())
+                .distinct()
+                .flatMap(group -> Positions.ofGroup(table, group, alsoRead.getOrDefault(group, Set.of())).stream())
+                .toList());
+    }
+
+    /** The same for one group. */
+    public List<ConsumerGroupPositions> positions(String group, Set<Long> alsoRead) {
+        return shard.askEvenIfHibernated(table -> Positions.ofGroup(table, group, alsoRead));
     }
 
     /** @throws Refusal if the group does not exist */

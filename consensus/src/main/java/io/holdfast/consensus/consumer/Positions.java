@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** The progress of consumer groups in the topics that they read. */
 public final class Positions {
@@ -25,24 +26,40 @@ public final class Positions {
      */
     public static List<ConsumerGroupPositions> of(ConsumerGroupTable table, Collection<Long> topicIds) {
         return table.states().stream()
-                .flatMap(state -> of(state).values().stream())
+                .flatMap(state -> of(state, Set.of()).values().stream())
                 .filter(positions -> topicIds.isEmpty() || topicIds.contains(positions.getTopicId()))
                 .map(ConsumerGroupPositions.Builder::build)
                 .toList();
     }
 
+    /**
+     * The positions of one group, which need not be stored.
+     *
+     * @param alsoRead ids of the topics of the members that only a gateway knows
+     */
+    static List<ConsumerGroupPositions> ofGroup(ConsumerGroupTable table, String group, Set<Long> alsoRead) {
+        ConsumerGroupState state = table.state(group);
+        Stream<ConsumerGroupPositions.Builder> all = state != null
+                ? of(state, alsoRead).values().stream()
+                : alsoRead.stream()
+                        .map(topicId -> ConsumerGroupPositions.newBuilder()
+                                .setGroup(group)
+                                .setTopicId(topicId));
+        return all.map(ConsumerGroupPositions.Builder::build).toList();
+    }
+
     /** The topics that a group reads. */
     static Set<Long> topicIds(ConsumerGroupState state) {
         return state.topics().isEmpty()
-                ? Set.copyOf(of(state).keySet())
+                ? Set.copyOf(of(state, Set.of()).keySet())
                 : Set.copyOf(Sets.union(state.topics().keySet(), state.interest()));
     }
 
-    private static Map<Long, ConsumerGroupPositions.Builder> of(ConsumerGroupState state) {
+    private static Map<Long, ConsumerGroupPositions.Builder> of(ConsumerGroupState state, Set<Long> alsoRead) {
         Map<Long, ConsumerGroupPositions.Builder> all = new TreeMap<>();
         state.topics().forEach((topicId, topic) -> all.put(topicId, start(state, topicId, topic.getEarlyPartitions())));
         // A gateway's member chooses its own start, so it may need the first record of each partition.
-        state.interest().forEach(topicId -> all.put(topicId, start(state, topicId, 0)));
+        Sets.union(state.interest(), alsoRead).forEach(topicId -> all.put(topicId, start(state, topicId, 0)));
         // The topics of the first member are stored one command after its join.
         boolean neverHadMembers = state.topics().isEmpty() && (state.members().isEmpty() || state.isUnassigned());
         for (Ownership partition : state.partitions()) {

@@ -86,6 +86,12 @@ public final class FeatureLevel {
         return nodes.stream().mapToInt(NodeRow::getFeatureLevel).min().orElse(0);
     }
 
+    /** The level to which a cluster can be raised now, or the one that it has. */
+    public static int highest(MetadataImage image) {
+        return Math.max(
+                image.clusterNodes().featureLevel(), common(image.nodes().values()));
+    }
+
     /** Nodes that support a lower level than at least one other. */
     public static List<Integer> heldBackBy(Collection<NodeRow> nodes) {
         int highest = nodes.stream().mapToInt(NodeRow::getFeatureLevel).max().orElse(0);

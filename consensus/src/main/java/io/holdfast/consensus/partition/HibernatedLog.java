@@ -12,12 +12,16 @@ import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.LogSettings;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.OffsetOutOfRangeException;
+import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.log.PartitionLog;
 import io.holdfast.storage.log.ReadMemory;
+import io.holdfast.storage.log.RecordCount;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * The first read that needs the files opens them. Any thread.
  */
 final class HibernatedLog implements Closeable {
+    private static final int COUNTS_KEPT = 64;
+
     private final PartitionPaths paths;
     private final LogIdentity identity;
     private final LogSettings settings;
@@ -41,6 +47,9 @@ final class HibernatedLog implements Closeable {
     private final long recordsEnd;
     /** Tables that stay in memory, by table id. Guarded by itself. */
     private final Map<Integer, ReplicatedTable> kept = new HashMap<>();
+
+    /** Metrics ask for the same ranges again and again, which must not keep the files open. */
+    private final Map<OffsetRange, RecordCount> counts = new ConcurrentHashMap<>();
 
     private @Nullable PartitionLog log;
     private long usedNanos;
@@ -101,6 +110,23 @@ final class HibernatedLog implements Closeable {
 
     long recordsEnd(long untilOffset) throws IOException {
         return untilOffset >= recordsEnd ? recordsEnd : open().recordsEnd(untilOffset);
+    }
+
+    /** @param range within the log */
+    RecordCount count(OffsetRange range, IntPredicate mayRead) throws IOException {
+        if (compaction.getCompactedTo() <= range.from()
+                && checkpoint.segments().stream().allMatch(one -> one.generation() == 0 && one.removedRanges() == 0)) {
+            return RecordCount.exactly(range.until() - range.from());
+        }
+        RecordCount count = counts.get(range);
+        if (count == null || count.isUpperBound()) {
+            count = open().count(range.from(), range.until(), compaction.getCompactedTo(), mayRead);
+            if (counts.size() >= COUNTS_KEPT) {
+                counts.clear();
+            }
+            counts.put(range, count);
+        }
+        return count;
     }
 
     long offsetKeeping(long bytesMax) throws IOException {

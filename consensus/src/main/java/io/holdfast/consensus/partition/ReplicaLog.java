@@ -9,6 +9,7 @@ import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.OffsetOutOfRangeException;
 import io.holdfast.storage.log.PartitionLog;
 import io.holdfast.storage.log.ReadMemory;
+import io.holdfast.storage.log.RecordCount;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Start;
 import java.io.IOException;
@@ -23,12 +24,14 @@ public final class ReplicaLog implements ReadableLog {
     private static final int PIECE_BYTES = 1 << 20;
 
     private final PartitionReplica replica;
+    private final RecordCounts counts;
     private final Consumer<String> onDamage;
     private volatile long bytesWrittenBefore;
     private volatile long flushesBefore;
 
     ReplicaLog(PartitionReplica replica, Consumer<String> onDamage) {
         this.replica = replica;
+        this.counts = new RecordCounts(replica);
         this.onDamage = onDamage;
     }
 
@@ -195,6 +198,11 @@ public final class ReplicaLog implements ReadableLog {
     }
 
     // ---- figures
+
+    @Override
+    public RecordCount count(long from, long until) {
+        return counts.between(from, until);
+    }
 
     /** Size in bytes of the batches that the log retains. */
     public long bytesKept() {

@@ -61,6 +61,9 @@ public interface QueuePartition extends Leadership {
     /** The offset after the last record before this offset that exists, or the start of the log. */
     long recordsEnd(long untilOffset);
 
+    /** How many records exist in [from, until), at most. May read from disk. */
+    long records(long from, long until);
+
     /** Asks the open transactions a short question, under the state lock. */
     <T> T askTransactions(Function<OpenTransactions, T> question);
 

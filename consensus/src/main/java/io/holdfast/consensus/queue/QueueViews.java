@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Forecast;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.queue.state.StatusMap;
@@ -48,7 +49,7 @@ public final class QueueViews {
 
     /** Describes the state of a group. */
     public io.holdfast.v1.QueuePartition describe(long groupId) {
-        io.holdfast.v1.QueuePartition.Builder view = counts(groupId).toBuilder();
+        io.holdfast.v1.QueuePartition.Builder view = backlog(groupId).toBuilder();
         MatchSearch search = search(groupId);
         boolean isWanted = search == null
                 || view.getFloor() < view.getNext()
@@ -61,6 +62,15 @@ public final class QueueViews {
         return view.build();
     }
 
+    /** Like {@link #counts}, but without the records ahead of the group that were compacted, aborted or removed from a stream. */
+    public io.holdfast.v1.QueuePartition backlog(long groupId) {
+        Counted counted = count(groupId);
+        io.holdfast.v1.QueuePartition view = counted.view;
+        long removed =
+                counted.ahead == 0 ? 0 : Math.max(0, counted.ahead - partition.records(view.getNext(), view.getEnd()));
+        return view.toBuilder().setReady(view.getReady() - removed).build();
+    }
+
     private @Nullable MatchSearch search(long groupId) {
         return selective.of(groupId, dispatcher.policy(groupId));
     }
@@ -71,6 +81,13 @@ public final class QueueViews {
 
     /** Like {@link #describe}, but without the values that must be read from disk. */
     public io.holdfast.v1.QueuePartition counts(long groupId) {
+        return count(groupId).view;
+    }
+
+    /** @param ahead those of the ready offsets that the cursor of the group has not reached */
+    private record Counted(io.holdfast.v1.QueuePartition view, long ahead) {}
+
+    private Counted count(long groupId) {
         long now = clock.nowMs();
         long floor = floor(groupId);
         long recordsEnd = partition.recordsEnd(partition.stableOffset()); // aborted records after it are no work
@@ -79,12 +96,13 @@ public final class QueueViews {
         return partition.ask(table -> {
             QueueState state = table.stateOrUnstarted(groupId, floor);
             io.holdfast.v1.QueuePartition.Builder view = describe(table.state(groupId), now, floor);
+            long returned = view.getReady();
             if (searched == null) {
                 view.setReady(view.getReady() + length(state.untouched(0, recordsEnd)));
             } else {
                 addMatches(view, state, searched, recordsEnd);
             }
-            return view.setEnd(partition.stableOffset()).build();
+            return new Counted(view.setEnd(partition.stableOffset()).build(), view.getReady() - returned);
         });
     }
 
@@ -115,11 +133,7 @@ public final class QueueViews {
         double produced = share * partition.ask(QueueTable::skipped).used(minuteAgo, view.getEnd()) / RATE_SECONDS;
         view.setSettledPerSecond(settled).setProducedPerSecond(produced);
         long left = view.getReady() + view.getLeased() + view.getWaiting();
-        if (left == 0) {
-            view.setDrain(Durations.ZERO);
-        } else if (settled > produced) {
-            view.setDrain(duration((long) (left / (settled - produced) * 1000)));
-        }
+        Forecast.drain(left, view.getOldestAge(), produced, settled).ifPresent(view::setDrain);
     }
 
     /** Reads unsettled records of a group. */

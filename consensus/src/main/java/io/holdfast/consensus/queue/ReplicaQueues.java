@@ -262,6 +262,11 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     }
 
     @Override
+    public long records(long from, long until) {
+        return replica().log().count(from, until).records();
+    }
+
+    @Override
     public <T> T askTransactions(Function<OpenTransactions, T> question) {
         return replica().ask(OpenTransactions.TYPE, question::apply);
     }

@@ -323,6 +323,13 @@ final class FakePartition implements QueuePartition {
     }
 
     @Override
+    public long records(long from, long until) {
+        return LongStream.range(from, until)
+                .filter(offset -> keys.get((int) offset) != null)
+                .count();
+    }
+
+    @Override
     public long recordsEnd(long untilOffset) {
         long end = untilOffset;
         while (end > startOffset() && keys.get((int) end - 1) == null) {

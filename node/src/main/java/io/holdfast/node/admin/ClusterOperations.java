@@ -14,6 +14,7 @@ import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.DisplayNames;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
@@ -130,7 +131,7 @@ public final class ClusterOperations {
         return client.current(left).thenCompose(image -> {
             Collection<NodeRow> nodes = image.nodes().values();
             int before = image.clusterNodes().featureLevel();
-            int after = Math.max(before, FeatureLevel.common(nodes));
+            int after = FeatureLevel.highest(image);
             RaiseFeatureLevelResponse plan = RaiseFeatureLevelResponse.newBuilder()
                     .setHeader(headers.header())
                     .setBefore(before)
@@ -177,7 +178,11 @@ public final class ClusterOperations {
     private ListEventsResponse response(List<ClusterEvent> events) {
         return ListEventsResponse.newBuilder()
                 .setHeader(headers.header())
-                .addAllEvents(events)
+                .addAllEvents(events.stream()
+                        .map(event -> event.toBuilder()
+                                .setDisplayText(DisplayNames.in(event.getText()))
+                                .build())
+                        .toList())
                 .build();
     }
 }

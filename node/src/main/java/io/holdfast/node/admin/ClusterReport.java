@@ -1,6 +1,7 @@
 package io.holdfast.node.admin;
 
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.metadata.RelayedTopics;
@@ -17,6 +18,7 @@ import io.holdfast.node.metadata.GroupHealth;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.Headers;
 import io.holdfast.record.WallClock;
+import io.holdfast.storage.log.RecordCount;
 import io.holdfast.v1.DescribeClusterRequest;
 import io.holdfast.v1.DescribeClusterResponse;
 import io.holdfast.v1.DrainingGroup;
@@ -74,19 +76,21 @@ final class ClusterReport {
                 .values()
                 .forEach(node ->
                         nodes.add(reachable(node, statuses.getOrDefault(node.getNodeId(), NodeStatus.newBuilder()))));
+        DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder();
+        // Counting can read from disk, so it does not run on the thread that gets the answers of the nodes.
+        for (TopicRow topic : image.topics().values()) {
+            if (request.getReplicas() && (only.isEmpty() || only.contains(topic.getName()))) {
+                addReplicas(response, topic, !only.isEmpty(), maySee);
+            }
+        }
         return CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new)).thenApply(ok -> {
-            DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder()
-                    .setHeader(headers.header().setTerm(metadata.term()))
+            response.setHeader(headers.header().setTerm(metadata.term()))
                     .setMetadataLeaderNode(metadata.leaderNode())
                     .setFacts(facts())
+                    .setHighestFeatureLevel(FeatureLevel.highest(state.image()))
                     .setFeatureLevel(state.image().clusterNodes().featureLevel());
             nodes.forEach(node -> response.addNodes(node.join()));
             addHealth(response, request.getReplicas(), only);
-            for (TopicRow topic : state.image().topics().values()) {
-                if (request.getReplicas() && (only.isEmpty() || only.contains(topic.getName()))) {
-                    addReplicas(response, topic, maySee);
-                }
-            }
             return response.build();
         });
     }
@@ -197,7 +201,8 @@ final class ClusterReport {
                 .build());
     }
 
-    private void addReplicas(DescribeClusterResponse.Builder response, TopicRow topic, Predicate<String> maySee) {
+    private void addReplicas(
+            DescribeClusterResponse.Builder response, TopicRow topic, boolean countsRecords, Predicate<String> maySee) {
         for (int p = 0; p < topic.getAssignmentsCount(); p++) {
             GroupId group = GroupId.ofPartition(topic.getTopicId(), p);
             ReplicaStatus.Builder status = ReplicaStatus.newBuilder()
@@ -218,6 +223,10 @@ final class ClusterReport {
                         .setAppliedIndex(Math.max(0, replica.group().appliedIndex()))
                         .setCommittedIndex(Math.max(0, replica.group().committedIndex()))
                         .setBytesOnDisk(replica.log().bytesOnDisk());
+                if (countsRecords) {
+                    RecordCount count = replica.log().count(0, Long.MAX_VALUE);
+                    status.setRecords(count.records()).setRecordsIsUpperBound(count.isUpperBound());
+                }
                 addOldestTransaction(status, replica, maySee);
                 holders.lastHold(group)
                         .filter(hold -> state.leads(replica))

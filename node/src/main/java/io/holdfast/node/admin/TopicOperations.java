@@ -214,9 +214,7 @@ public final class TopicOperations {
                 .filter(topic -> topic.getName().startsWith(request.getPrefix()))
                 .filter(topic -> !SystemTopics.isSystem(topic.getName()))
                 .filter(topic -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.getName()))
-                .map(topic -> described(state.image(), topic)
-                        .setDisplayName(DisplayNames.of(state.image(), topic))
-                        .build())
+                .map(topic -> described(state.image(), topic).build())
                 .toList();
         Page<Topic> page = Page.of(topics, Topic::getName, request.getPageSize(), request.getPageToken());
         return CompletableFuture.completedFuture(ListTopicsResponse.newBuilder()
@@ -306,11 +304,10 @@ public final class TopicOperations {
                 .build();
     }
 
-    /** With the progress of its mirror. */
+    /** With its display name, and the progress of its mirror. */
     public static Topic.Builder described(MetadataImage image, TopicRow topic) {
         MirrorProgress progress = image.mirrorReports().progress(topic, WallClock.millis());
-        return progress == null
-                ? toApi(topic).toBuilder()
-                : toApi(topic).toBuilder().setMirrorProgress(progress);
+        Topic.Builder shown = toApi(topic).toBuilder().setDisplayName(DisplayNames.of(image, topic));
+        return progress == null ? shown : shown.setMirrorProgress(progress);
     }
 }

@@ -51,7 +51,7 @@ final class ConsumerGroupNodeOperations {
 
     private CompletableFuture<ListPositionsResponse> listPositions(
             RequestContext context, ListPositionsRequest request) {
-        return local.positions(request);
+        return local.positions(request, shards);
     }
 
     private CompletableFuture<MeasureLagResponse> measureLag(RequestContext context, MeasureLagRequest request) {

@@ -7,8 +7,6 @@ import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DescribeInShardResponse;
-import io.holdfast.internal.v1.OffsetRow;
-import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
@@ -40,8 +38,6 @@ import io.holdfast.v1.ListConsumerGroupsRequest;
 import io.holdfast.v1.ListConsumerGroupsResponse;
 import io.holdfast.v1.SeekConsumerGroupRequest;
 import io.holdfast.v1.SeekConsumerGroupResponse;
-import io.holdfast.v1.Start;
-import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -236,30 +232,8 @@ final class ConsumerGroupOperations {
     private CompletableFuture<DescribeConsumerGroupResponse> describe(
             RequestContext context, DescribeInShardResponse known) {
         List<CompletableFuture<ConsumerGroupPartition>> partitions = new ArrayList<>();
-        for (int i = 0; i < known.getStartsCount(); i++) {
-            partitions.add(lag.complete(context, known.getDescription().getPartitions(i), known.getStarts(i)));
-        }
-        for (int i = 0; i < known.getOthersCount(); i++) {
-            OffsetRow other = known.getOthers(i);
-            TopicRow topic = state.image().visibleTopic(other.getTopicId());
-            if (topic != null) {
-                ConsumerGroupPartition owner = i < known.getOtherOwnersCount()
-                        ? known.getOtherOwners(i)
-                        : ConsumerGroupPartition.getDefaultInstance();
-                ConsumerGroupPartition partition = owner.toBuilder()
-                        .setPartition(TopicPartition.newBuilder()
-                                .setTopic(topic.getName())
-                                .setTopicId(topic.getTopicId())
-                                .setPartition(other.getPartition()))
-                        .setCommitted(other.getOffset())
-                        .setMetadata(other.getMetadata())
-                        .build();
-                partitions.add(lag.complete(
-                        context,
-                        partition,
-                        Start.newBuilder().setOffset(other.getOffset()).build()));
-            }
-        }
+        new DescribedPartitions(known, state.image())
+                .forEach((partition, start) -> partitions.add(lag.complete(context, partition, start)));
         return GrpcFutures.all(partitions)
                 .thenApply(complete -> known.getDescription().toBuilder()
                         .setHeader(headers.header())

@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.internal.v1.ConsumerGroupPositions;
+import io.holdfast.internal.v1.ListPositionsRequest;
 import io.holdfast.internal.v1.ListPositionsResponse;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -27,9 +28,18 @@ public final class ConsumerGroupProgress {
      * @param topicIds empty for all topics
      */
     public CompletableFuture<List<ConsumerGroupPositions>> of(Collection<Long> topicIds) {
+        return ask(ListPositionsRequest.newBuilder().addAllInTopicIds(topicIds).build());
+    }
+
+    /** The positions in all topics, also in those that the members of a gateway read without a commit so far. */
+    public CompletableFuture<List<ConsumerGroupPositions>> withOutsideMembers() {
+        return ask(ListPositionsRequest.newBuilder().setWithOutsideMembers(true).build());
+    }
+
+    private CompletableFuture<List<ConsumerGroupPositions>> ask(ListPositionsRequest question) {
         RequestContext context = node.ownRequest();
         List<CompletableFuture<ListPositionsResponse>> answers = shards.all().stream()
-                .map(shard -> leaders.positions(context, shard, topicIds))
+                .map(shard -> leaders.positions(context, shard, question))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(ok -> {

@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.Forecast;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupNodeServiceGrpc;
 import io.holdfast.internal.v1.MeasureLagRequest;
@@ -83,9 +84,9 @@ public final class GroupLag {
     }
 
     private static ConsumerGroupPartition complete(ConsumerGroupPartition partition, MeasureLagResponse facts) {
-        // Records that are aborted or not committed yet are no work for the group.
+        // Older nodes send neither the readable end nor the number of records.
         long end = facts.hasReadableEnd() ? Math.max(facts.getOffset(), facts.getReadableEnd()) : facts.getEnd();
-        long lag = end - facts.getOffset() - facts.getSkippedAfter();
+        long lag = facts.hasRecords() ? facts.getRecords() : end - facts.getOffset() - facts.getSkippedAfter();
         ConsumerGroupPartition.Builder full = partition.toBuilder()
                 .setLogStartOffset(facts.getLogStartOffset())
                 .setEnd(end)
@@ -94,12 +95,8 @@ public final class GroupLag {
         if (facts.hasAgeMs()) {
             full.setLagTime(Durations.fromMillis(facts.getAgeMs()));
         }
-        double gain = partition.getConsumedPerSecond() - facts.getProducedPerSecond();
-        if (lag == 0) {
-            full.setDrain(Durations.ZERO);
-        } else if (gain > 0) {
-            full.setDrain(Durations.fromMillis((long) (lag / gain * 1000)));
-        }
+        Forecast.drain(lag, full.getLagTime(), facts.getProducedPerSecond(), partition.getConsumedPerSecond())
+                .ifPresent(full::setDrain);
         return full.build();
     }
 }

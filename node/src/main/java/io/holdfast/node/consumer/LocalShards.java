@@ -109,12 +109,22 @@ final class LocalShards {
     }
 
     /** Neither activates the shard nor prevents its hibernation, unless a subscription must be stored first. */
-    CompletableFuture<ListPositionsResponse> positions(ListPositionsRequest request) {
-        PartitionReplica shard = state.requireReplica(GroupId.ofPartition(request.getTopicId(), request.getShard()));
+    CompletableFuture<ListPositionsResponse> positions(ListPositionsRequest request, GroupShards shards) {
+        GroupId id = GroupId.ofPartition(request.getTopicId(), request.getShard());
+        PartitionReplica shard = state.requireReplica(id);
         return outside.storeSubscriptions()
                 .thenCompose(ok -> shard.quietBarrier())
                 .thenApply(ok -> ListPositionsResponse.newBuilder()
-                        .addAllPositions(shard.consumerGroups().positions(request.getInTopicIdsList()))
+                        .addAllPositions(
+                                request.getWithOutsideMembers()
+                                        ? shard.consumerGroups()
+                                                .coordinator()
+                                                .views()
+                                                .positions(outside.topicIds(
+                                                        group ->
+                                                                shards.of(group).equals(id),
+                                                        state.image()))
+                                        : shard.consumerGroups().positions(request.getInTopicIdsList()))
                         .build());
     }
 
@@ -135,9 +145,10 @@ final class LocalShards {
     private static MeasureLagResponse measure(PartitionReplica replica, MeasureLagRequest request) {
         long nowMs = WallClock.millis();
         long start = replica.log().startOffset();
-        long readable = replica.log().recordsEnd(replica.stableOffset());
+        PartitionLag lag = PartitionLag.of(replica, request.getPosition());
+        long readable = lag.end();
+        long offset = lag.from();
         long end = replica.highWatermark();
-        long offset = Math.max(start, Math.min(end, replica.log().offsetOf(request.getPosition())));
         SkippedOffsets skipped = replica.log().skipped();
         MeasureLagResponse.Builder measured = MeasureLagResponse.newBuilder()
                 .setLogStartOffset(start)
@@ -145,8 +156,9 @@ final class LocalShards {
                 .setReadableEnd(readable)
                 .setSkippedBefore(skipped.within(start, offset))
                 .setSkippedAfter(skipped.within(offset, readable))
+                .setRecords(lag.records())
                 .setOffset(offset);
-        if (offset < readable) {
+        if (lag.records() > 0) {
             LogSlice slice = replica.log().read(offset, readable, 1);
             if (!slice.batches().isEmpty()) {
                 measured.setAgeMs(Math.max(0, nowMs - slice.batches().get(0).appendMs()));

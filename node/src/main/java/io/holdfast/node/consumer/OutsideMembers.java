@@ -14,15 +14,16 @@ import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicPartition;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,31 +86,49 @@ final class OutsideMembers {
         return all.values();
     }
 
+    /** The topics that these members read, by group. */
+    Map<String, Set<Long>> topicIds(Predicate<String> isInShard, MetadataImage image) {
+        GatewayMembers known = gateway;
+        return known == null
+                ? Map.of()
+                : known.groups().stream()
+                        .filter(isInShard)
+                        .collect(Collectors.toMap(
+                                group -> group,
+                                group -> topicIdsOf(members(group).keySet(), image)));
+    }
+
+    private static Set<Long> topicIdsOf(Set<ConsumerGroupMember> members, MetadataImage image) {
+        return members.stream()
+                .flatMap(member -> member.getTopicsList().stream())
+                .map(image.topics()::get)
+                .filter(Objects::nonNull)
+                .map(TopicRow::getTopicId)
+                .collect(Collectors.toSet());
+    }
+
+    /** A group with these members, and with all partitions that count for its lag. */
     DescribeInShardResponse describe(ConsumerGroupViews stored, String name, MetadataImage image) {
         Map<ConsumerGroupMember, List<TopicPartition>> members = members(name);
-        if (members.isEmpty()) {
-            return stored.describe(name);
-        }
-        DescribeInShardResponse.Builder known = stored.exists(name)
-                ? stored.describe(name).toBuilder()
+        DescribeInShardResponse known = members.isEmpty() || stored.exists(name)
+                ? stored.describe(name)
                 : DescribeInShardResponse.newBuilder()
                         .setDescription(
-                                DescribeConsumerGroupResponse.newBuilder().setGroup(unstored(name)));
-        ConsumerGroup group = with(known.getDescription().getGroup(), members.keySet());
-        known.getDescriptionBuilder().setGroup(group).addAllMembers(members.keySet());
-        Map<TopicPartition, String> owners = new HashMap<>();
-        members.forEach((member, owned) -> owned.forEach(partition -> owners.put(partition, member.getMemberId())));
-        for (int i = 0; i < known.getOthersCount(); i++) {
-            TopicRow topic = image.visibleTopic(known.getOthers(i).getTopicId());
-            if (topic != null) {
-                TopicPartition partition = TopicPartition.newBuilder()
-                        .setTopic(topic.getName())
-                        .setPartition(known.getOthers(i).getPartition())
+                                DescribeConsumerGroupResponse.newBuilder().setGroup(unstored(name)))
                         .build();
-                known.getOtherOwnersBuilder(i).setMemberId(owners.getOrDefault(partition, ""));
-            }
-        }
-        return known.build();
+        DescribedPartitions partitions = new DescribedPartitions(known, image);
+        partitions.readAt(stored.positions(name, topicIdsOf(members.keySet(), image)));
+        members.forEach((member, owned) -> partitions.setOwner(member.getMemberId(), owned));
+        DescribeInShardResponse.Builder described = DescribeInShardResponse.newBuilder();
+        DescribeConsumerGroupResponse.Builder group = known.getDescription().toBuilder()
+                .setGroup(with(known.getDescription().getGroup(), members.keySet()))
+                .addAllMembers(members.keySet())
+                .clearPartitions();
+        partitions.forEach((partition, start) -> {
+            group.addPartitions(partition);
+            described.addStarts(start);
+        });
+        return described.setDescription(group).build();
     }
 
     private static ConsumerGroup unstored(String name) {

@@ -13,7 +13,6 @@ import io.holdfast.internal.v1.SeekInShardRequest;
 import io.holdfast.internal.v1.SeekInShardResponse;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends questions to the leaders of shards, on this or another node. Any thread. */
@@ -43,16 +42,15 @@ final class ShardLeaders {
     }
 
     CompletableFuture<ListPositionsResponse> positions(
-            RequestContext context, GroupId shard, Collection<Long> topicIds) {
-        ListPositionsRequest request = ListPositionsRequest.newBuilder()
+            RequestContext context, GroupId shard, ListPositionsRequest question) {
+        ListPositionsRequest request = question.toBuilder()
                 .setTopicId(shard.topicId())
                 .setShard(shard.partition())
-                .addAllInTopicIds(topicIds)
                 .build();
         return forwarder.run(
                 context,
                 shard,
-                () -> local.positions(request),
+                () -> local.positions(request, shards),
                 node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).listPositions(request));
     }
 

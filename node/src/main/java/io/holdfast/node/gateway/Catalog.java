@@ -118,6 +118,14 @@ public final class Catalog {
         return visible(context, state.image().groups().of(topic));
     }
 
+    /** How many offsets its topic had when a group was created, if the group starts at the latest record; otherwise 0. */
+    public long offsetsBefore(QueueGroup group) {
+        GroupRow row = state.image().groups().get(group.getTopic(), group.getName());
+        return row == null || !row.getConfig().getStart().hasLatest()
+                ? 0
+                : row.getEndsList().stream().mapToLong(Long::longValue).sum();
+    }
+
     /** Also counts the groups that are hidden. Not for responses. */
     public boolean hasGroups(String topic) {
         return !state.image().groups().of(topic).isEmpty();

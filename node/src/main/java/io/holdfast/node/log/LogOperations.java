@@ -310,10 +310,13 @@ public final class LogOperations {
         long offset = reads.startOffset(replica, request.getAt(), Isolation.of(request.getUncommitted()));
         long start = replica.log().startOffset();
         SkippedOffsets skipped = replica.log().skipped().between(start, offset);
-        return PartitionOffset.newBuilder()
+        PartitionOffset.Builder found = PartitionOffset.newBuilder()
                 .setOffset(offset)
                 .setSkippedBefore(skipped.within(start, offset))
                 .addAllSkipped(skipped.bounds());
+        return request.getCountRecords()
+                ? found.setRecordsBefore(replica.log().count(start, offset).records())
+                : found;
     }
 
     private static LookupOffsetsResponse found(TopicPartition partition, PartitionOffset.Builder offset) {

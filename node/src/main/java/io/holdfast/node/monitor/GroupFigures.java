@@ -1,21 +1,26 @@
 package io.holdfast.node.monitor;
 
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
 import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.QueueViews;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
+import io.holdfast.node.consumer.PartitionLag;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.queue.KeptLetters;
 import io.holdfast.node.request.DisplayNames;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.DescribeQueueGroupRequest;
+import io.holdfast.v1.DescribeQueueGroupResponse;
 import io.holdfast.v1.GroupBacklog;
 import io.holdfast.v1.GroupKind;
 import io.holdfast.v1.QueuePartition;
@@ -26,7 +31,6 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,13 +60,13 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
     private final NodeContext node;
     private final ClusterState state;
     private final ConsumerGroupProgress streams;
-    private final KeptLetters keptLetters;
+    private final Operation<DescribeQueueGroupRequest, DescribeQueueGroupResponse> describeQueue;
     private final Executor executor;
     private final RepeatedTask rounds;
     private final AtomicBoolean asking = new AtomicBoolean();
     /** Replaced as a whole, never modified. */
     private volatile Map<GroupId, Map<Name, Backlog>> backlogs = Map.of();
-    /** For queue groups with dead letters: how many are still in their dead-letter topics. */
+    /** For queue groups with dead letters: how many the description of the group has in the partitions that this node leads. */
     private final Map<Name, Long> kept = new ConcurrentHashMap<>();
 
     private record Name(GroupKind kind, String topic, String group) {}
@@ -71,16 +75,17 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
      * The remaining work of a group in a partition.
      *
      * @param from first offset that the group has not finished
+     * @param offsets the records, and the removed ones among them. Rates count these, because a removal is no progress of the group
      * @param oldestMs append time of that record; {@code Long.MAX_VALUE} if there is none
      * @param dead dead records that were not redriven
-     * @param deadPending those of them that are not in the dead-letter topic yet
      */
     private record Backlog(
             long from,
             long records,
+            long offsets,
             long oldestMs,
             long dead,
-            long deadPending,
+
             long parked,
             long leased,
             long waiting,
@@ -89,9 +94,9 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
             return new Backlog(
                     0,
                     records + other.records,
+                    offsets + other.offsets,
                     Math.min(oldestMs, other.oldestMs),
                     dead + other.dead,
-                    deadPending + other.deadPending,
                     parked + other.parked,
                     leased + other.leased,
                     waiting + other.waiting,
@@ -99,11 +104,14 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
         }
     }
 
-    public GroupFigures(NodeContext node, ConsumerGroupProgress streams) {
+    public GroupFigures(
+            NodeContext node,
+            ConsumerGroupProgress streams,
+            Operation<DescribeQueueGroupRequest, DescribeQueueGroupResponse> describeQueue) {
         this.node = node;
         this.state = node.state();
         this.streams = streams;
-        keptLetters = new KeptLetters(state, node.forwarder());
+        this.describeQueue = describeQueue;
         this.executor = node.executor();
         rounds = new RepeatedTask(this::go, ROUND_MS, executor, node.timer());
     }
@@ -112,7 +120,7 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
 
     private void go() {
         if (asking.compareAndSet(false, true)) {
-            streams.of(Set.of())
+            streams.withOutsideMembers()
                     .exceptionally(failure -> {
                         LOG.debug("no metrics of consumer groups: {}", failure.getMessage());
                         return List.of();
@@ -155,64 +163,79 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
             }
         });
         backlogs = looked;
-        askWhatIsKept(looked.values());
+        askWhatIsKept(looked);
     }
 
-    private void askWhatIsKept(Collection<Map<Name, Backlog>> looked) {
-        Set<Name> withLetters = new HashSet<>();
-        looked.forEach(here -> here.forEach((name, backlog) -> {
-            if (backlog.dead > backlog.deadPending) {
-                withLetters.add(name);
+    /** A partition does not know which of its dead letters were purged. A description that accepts any replica activates none. */
+    private void askWhatIsKept(Map<GroupId, Map<Name, Backlog>> looked) {
+        Map<Name, Set<Integer>> withLetters = new HashMap<>();
+        looked.forEach((partition, here) -> here.forEach((name, backlog) -> {
+            if (backlog.dead > 0) {
+                withLetters.computeIfAbsent(name, first -> new HashSet<>()).add(partition.partition());
             }
         }));
-        kept.keySet().retainAll(withLetters);
-        withLetters.forEach(name -> keptLetters
-                .count(node.ownRequest(), name.topic, name.group, false)
-                .thenAccept(count -> kept.put(name, count)));
+        kept.keySet().retainAll(withLetters.keySet());
+        withLetters.forEach((name, partitions) -> FutureFailures.caught(() -> describeQueue.run(
+                        node.ownRequest().withAnyReplica(true),
+                        DescribeQueueGroupRequest.newBuilder()
+                                .setTopic(name.topic)
+                                .setName(name.group)
+                                .build()))
+                .thenAccept(described -> kept.put(
+                        name,
+                        described.getPartitionsList().stream()
+                                .filter(one -> partitions.contains(one.getPartition()))
+                                .mapToLong(QueuePartition::getDead)
+                                .sum())));
     }
 
     private static Backlog ofQueue(PartitionReplica replica, GroupRow group, @Nullable Backlog before)
             throws IOException {
-        QueuePartition counts = replica.queues().coordinator().views().counts(group.getGroupId());
-        long records = counts.getReady() + counts.getLeased() + counts.getWaiting() + counts.getParked();
-        long oldestMs = oldestMs(replica, counts.getFloor(), records, before);
+        QueueViews views = replica.queues().coordinator().views();
+        QueuePartition counts = views.backlog(group.getGroupId());
+        QueuePartition withRemoved = views.counts(group.getGroupId());
+        long records = unsettled(counts);
+        long offsets = records == 0 ? 0 : unsettled(withRemoved);
+        long oldestMs = oldestMs(replica, counts.getFloor(), records, offsets, before);
         return new Backlog(
                 counts.getFloor(),
                 records,
+                offsets,
                 oldestMs,
                 counts.getDead(),
-                counts.getDeadPending(),
                 counts.getParked(),
                 counts.getLeased(),
                 counts.getWaiting(),
                 // With a filter, the end of the log does not tell how many records have arrived for the group.
                 rates(
                         replica,
-                        counts.getEnd(),
-                        records,
+                        withRemoved.getEnd(),
+                        offsets,
                         GroupFilter.of(group.getConfig()).isSelective() ? null : before));
+    }
+
+    private static long unsettled(QueuePartition counts) {
+        return counts.getReady() + counts.getLeased() + counts.getWaiting() + counts.getParked();
     }
 
     private static Backlog ofStream(PartitionReplica replica, ConsumerGroupPositions group, @Nullable Backlog before)
             throws IOException {
-        long end = replica.log().recordsEnd(replica.stableOffset());
-        long begin = replica.log()
-                .offsetOf(Positions.start(group, replica.group().group().partition()));
-        long from = Math.max(replica.log().startOffset(), Math.min(begin, end));
-        long records = replica.log().skipped().used(from, end);
+        PartitionLag lag = PartitionLag.of(
+                replica, Positions.start(group, replica.group().group().partition()));
+        long offsets = lag.records() == 0 ? 0 : replica.log().skipped().used(lag.from(), lag.end());
         return new Backlog(
-                from,
-                records,
-                oldestMs(replica, from, records, before),
+                lag.from(),
+                lag.records(),
+                offsets,
+                oldestMs(replica, lag.from(), lag.records(), offsets, before),
                 0,
                 0,
                 0,
                 0,
-                0,
-                rates(replica, end, records, before));
+                rates(replica, lag.end(), offsets, before));
     }
 
-    private static BacklogRates rates(PartitionReplica replica, long end, long records, @Nullable Backlog before) {
+    private static BacklogRates rates(PartitionReplica replica, long end, long offsets, @Nullable Backlog before) {
         long nanos = System.nanoTime();
         return before == null
                 ? BacklogRates.unknown(end, nanos)
@@ -220,17 +243,21 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
                         end,
                         nanos,
                         replica.log().skipped().used(Math.min(before.rates.end(), end), end),
-                        before.records,
-                        records);
+                        before.offsets,
+                        offsets);
     }
 
-    /** The append time is read from disk, but only once for each record. */
-    private static long oldestMs(PartitionReplica replica, long from, long records, @Nullable Backlog before)
+    /** The append time is read from disk, but only once for each record, unless records of the backlog are removed. */
+    private static long oldestMs(
+            PartitionReplica replica, long from, long records, long offsets, @Nullable Backlog before)
             throws IOException {
         if (records == 0) {
             return Long.MAX_VALUE;
         }
-        return before != null && before.from == from && before.records > 0
+        return before != null
+                        && before.from == from
+                        && before.records > 0
+                        && before.offsets - before.records == offsets - records
                 ? before.oldestMs
                 : replica.compaction().appendedMs(from);
     }
@@ -276,7 +303,8 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
             answer.setOldestAge(Durations.fromMillis(Math.max(0, nowMs - backlog.oldestMs)));
         }
         return name.kind == GroupKind.GROUP_KIND_QUEUE
-                ? answer.setDeadLetters(dead(name, backlog)).build()
+                ? answer.setDeadLetters(Math.min(backlog.dead, kept.getOrDefault(name, backlog.dead)))
+                        .build()
                 : answer.build();
     }
 
@@ -304,11 +332,6 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
                                 .filter(one -> one.getKind() == GroupKind.GROUP_KIND_QUEUE)
                                 .toList(),
                         GroupBacklog::getDeadLetters));
-    }
-
-    private long dead(Name group, Backlog backlog) {
-        long moved = Math.min(backlog.dead - backlog.deadPending, kept.getOrDefault(group, KeptLetters.UNKNOWN));
-        return backlog.deadPending + moved;
     }
 
     private static GaugeSnapshot gauge(

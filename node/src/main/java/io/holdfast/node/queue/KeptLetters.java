@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
  * Counts the dead letters of a group that are still in its dead-letter topic. Some may have been purged, or the topic deleted. The leader
  * of that topic gives the answer. For a chosen topic it is an upper bound, because all its records count. Any thread.
  */
-public final class KeptLetters {
+final class KeptLetters {
     /** Returned if the number could not be determined. */
-    public static final long UNKNOWN = Long.MAX_VALUE;
+    private static final long UNKNOWN = Long.MAX_VALUE;
 
     private static final long PATIENCE_MS = 2_000;
     private static final Start LATEST = Start.newBuilder().setLatest(true).build();
@@ -31,17 +31,13 @@ public final class KeptLetters {
     private final ClusterState state;
     private final GroupLag lag;
 
-    public KeptLetters(ClusterState state, Forwarder forwarder) {
+    KeptLetters(ClusterState state, Forwarder forwarder) {
         this.state = state;
         this.lag = new GroupLag(state, forwarder);
     }
 
-    /**
-     * Never fails; completes with {@link #UNKNOWN} if there is no answer.
-     *
-     * @param fresh whether the answer must include all earlier moves and purges
-     */
-    public CompletableFuture<Long> count(RequestContext context, String topic, String group, boolean fresh) {
+    /** Never fails; completes with {@link #UNKNOWN} if there is no answer. */
+    private CompletableFuture<Long> count(RequestContext context, String topic, String group) {
         MetadataImage image = state.image();
         TopicRow letters = image.topic(LetterTopic.of(image, topic, group).name());
         if (letters == null) {
@@ -54,7 +50,7 @@ public final class KeptLetters {
                                     .setTopic(letters.getName())
                                     .build(),
                             LATEST,
-                            fresh)
+                            true)
                     .handle((facts, failure) -> failure == null
                             ? facts.getEnd() - facts.getLogStartOffset() - facts.getSkippedBefore()
                             : Long.valueOf(UNKNOWN))
@@ -69,7 +65,7 @@ public final class KeptLetters {
             RequestContext context, GroupRow group, List<QueuePartition> partitions) {
         return partitions.stream().allMatch(partition -> partition.getDead() == partition.getDeadPending())
                 ? CompletableFuture.completedFuture(partitions)
-                : count(context, group.getTopic(), group.getName(), true).thenApply(kept -> atMost(kept, partitions));
+                : count(context, group.getTopic(), group.getName()).thenApply(kept -> atMost(kept, partitions));
     }
 
     private static List<QueuePartition> atMost(long kept, List<QueuePartition> partitions) {
