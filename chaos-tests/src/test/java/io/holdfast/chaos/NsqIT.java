@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Maps;
 import io.holdfast.chaos.workload.NsqSocket;
 import io.holdfast.chaos.workload.NsqSocket.Frame;
 import io.holdfast.client.HoldfastClient;
@@ -15,6 +18,7 @@ import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -78,7 +82,12 @@ class NsqIT {
 
     /** The status and the body. A GET has no body. */
     private static String http(String path, String body) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + cluster.nsqHttpAddress(1) + path))
+        return http(1, path, body);
+    }
+
+    private static String http(int node, String path, String body) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://" + cluster.nsqHttpAddress(node) + path))
                 .version(HttpClient.Version.HTTP_1_1);
         HttpResponse<String> response = HttpClient.newHttpClient()
                 .sendAsync(
@@ -109,6 +118,10 @@ class NsqIT {
         reader.subscribe("retry", "c", 1);
         Frame first = reader.next();
         assertThat(reader.next()).isEqualTo(new Frame(first.id(), 2, first.nanos(), "x"));
+        assertThat(stats(2, "topic=retry")
+                        .at("/topics/0/channels/0/timeout_count")
+                        .asLong())
+                .isPositive();
         reader.close();
 
         reader = reader(3, "retry", "c", 1);
@@ -196,6 +209,65 @@ class NsqIT {
     }
 
     @Test
+    void shouldReportFiguresThatAddUpOverTheNodes() throws IOException {
+        http("/pub?topic=summed", "before the channel");
+        http("/channel/create?topic=summed&channel=first", "");
+        NsqSocket reader = connect(2);
+        reader.confirm("IDENTIFY\n" + sized("{\"client_id\":\"w1\",\"hostname\":\"w1.example\"}"));
+        reader.subscribe("summed", "c", 1);
+        http("/mpub?topic=summed", "job\n".repeat(100));
+        connect(3).confirm("DPUB summed 3600000\n" + sized("later"));
+        reader.finish(reader.next());
+        reader.write("REQ " + reader.next().id() + " 3600000\n");
+        reader.next();
+
+        Map<String, Integer> sums = Map.of(
+                "depth",
+                97,
+                "in_flight_count",
+                1,
+                "deferred_count",
+                2,
+                "message_count",
+                101,
+                "requeue_count",
+                1,
+                "client_count",
+                1);
+        await("the sums " + sums, PATIENCE, () -> {
+            List<JsonNode> channels = IntStream.rangeClosed(1, 3)
+                    .mapToObj(node -> stats(node, "topic=summed&channel=c").at("/topics/0/channels/0"))
+                    .toList();
+            return sums.equals(Maps.toMap(
+                    sums.keySet(),
+                    field -> channels.stream()
+                            .mapToInt(channel -> channel.path(field).asInt())
+                            .sum()));
+        });
+        assertThat(stats(2, "topic=summed&channel=c")
+                        .at("/topics/0/channels/0/clients/0")
+                        .toString())
+                .contains(
+                        "\"hostname\":\"w1.example\"",
+                        "\"in_flight_count\":1,\"message_count\":3,\"finish_count\":1,\"requeue_count\":1");
+        assertThat(stats(3, "topic=summed").toString())
+                .contains("\"message_bytes\":5", "{\"topic\":\"summed\",\"count\":1}");
+        assertThat(stats(2, "topic=summed&include_clients=false").toString())
+                .contains("\"client_count\":1")
+                .doesNotContain("w1");
+        assertThat(stats(1, "topic=summed&channel=absent").get("topics")).isEmpty();
+    }
+
+    private static JsonNode stats(int node, String query) {
+        try {
+            return new ObjectMapper()
+                    .readTree(http(node, "/stats?format=json&" + query, null).substring("200 ".length()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
     void shouldEndOnlyTheConnectionWithBadInput() throws IOException {
         Map<String, String> errors = Map.of(
                 "PUB a/b\n" + sized("x"),
@@ -229,6 +301,16 @@ class NsqIT {
                 "node", programs.resolve("nsqjs.mjs").toString(), cluster.nsqAddress(1), cluster.nsqHttpAddress(2));
         try (StartedProgram nsqjs = StartedProgram.start(command, folder, "nsqjs")) {
             nsqjs.await("(?m)^passed$");
+        }
+        String documented = DocumentedSection.of("protocols/nsq.md", "Publish and read")
+                .code("js")
+                .replace("127.0.0.1:4150", cluster.nsqAddress(1))
+                .replace("127.0.0.1:4151", cluster.nsqHttpAddress(2));
+        try (StartedProgram example = StartedProgram.start(
+                new ProcessBuilder("node", "--input-type=module", "--eval", documented).directory(programs.toFile()),
+                folder,
+                "nsqjs")) {
+            example.await("got order 1, attempt 1");
         }
     }
 

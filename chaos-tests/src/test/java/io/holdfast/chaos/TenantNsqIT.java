@@ -74,6 +74,9 @@ class TenantNsqIT extends TenantConnections {
         for (String path : List.of("/topics", "/stats", "/nodes")) {
             assertThat(http(SHOP, path, null).body()).contains("shop.jobs").doesNotContain(BANK);
         }
+        assertThat(http(BANK, "/stats", null).body())
+                .contains("\"client_count\":1")
+                .doesNotContain("remote_address");
         for (String path : List.of("/lookup", "/channels", "/stats")) {
             assertThat(http(SHOP, path + "?topic=bank.jobs", null).body()).doesNotContain("bank.c");
         }

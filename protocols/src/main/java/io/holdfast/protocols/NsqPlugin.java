@@ -3,6 +3,7 @@ package io.holdfast.protocols;
 import io.holdfast.node.ProtocolHost;
 import io.holdfast.node.ProtocolPlugin;
 import io.holdfast.node.config.Setting;
+import io.holdfast.protocols.nsq.NsqActivity;
 import io.holdfast.protocols.nsq.NsqGateway;
 import io.holdfast.protocols.nsq.NsqHttpGateway;
 import java.util.List;
@@ -16,10 +17,11 @@ public final class NsqPlugin implements ProtocolPlugin {
 
     @Override
     public void start(ProtocolHost host) {
+        NsqActivity activity = new NsqActivity();
         host.addGateway(
-                Setting.LISTEN_NSQ_PORT, () -> new NsqGateway(host.core().gateway(), host.broker()));
+                Setting.LISTEN_NSQ_PORT, () -> new NsqGateway(host.core().gateway(), host.broker(), activity));
         host.addGateway(
                 Setting.LISTEN_NSQ_HTTP_PORT,
-                () -> new NsqHttpGateway(host.core().gateway()));
+                () -> new NsqHttpGateway(host.core().gateway(), activity));
     }
 }

@@ -11,6 +11,7 @@ import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.DeleteTopicRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
+import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.PlanQueueGroupPurgeRequest;
 import io.holdfast.v1.PurgeQueueGroupRequest;
 import io.holdfast.v1.QueueConfig;
@@ -50,7 +51,7 @@ record NsqAdministration(GatewayContext gateway) {
 
     /** As in nsqd, the messages that channels have already got stay. */
     CompletableFuture<?> emptyTopic(RequestContext context, String topic) {
-        return offsets(context, topic, true)
+        return ends(context, topic, false)
                 .thenCompose(ends -> gateway.catalog()
                         .refreshed()
                         .thenCompose(ok -> GrpcFutures.all(IntStream.range(
@@ -60,7 +61,8 @@ record NsqAdministration(GatewayContext gateway) {
                                         TopicServiceGrpc.getTrimTopicMethod(),
                                         TrimTopicRequest.newBuilder()
                                                 .setPartition(partition(topic, number))
-                                                .setBeforeOffset(ends.get(number))
+                                                .setBeforeOffset(
+                                                        ends.get(number).getOffset())
                                                 .build()))
                                 .toList())));
     }
@@ -102,13 +104,11 @@ record NsqAdministration(GatewayContext gateway) {
                         .build());
     }
 
-    /** The first or the end offset of each partition. */
-    CompletableFuture<List<Long>> offsets(RequestContext context, String topic, boolean isEnd) {
+    /** The end of each partition. */
+    CompletableFuture<List<PartitionOffset>> ends(RequestContext context, String topic, boolean countsRecords) {
         LookupOffsetsRequest.Builder request = LookupOffsetsRequest.newBuilder()
-                .setAt(
-                        isEnd
-                                ? Start.newBuilder().setLatest(true)
-                                : Start.newBuilder().setEarliest(true));
+                .setAt(Start.newBuilder().setLatest(true))
+                .setCountRecords(countsRecords);
         TopicView view = gateway.catalog().find(context, topic);
         IntStream.range(0, view == null ? 1 : view.partitionCount())
                 .forEach(number -> request.addPartitions(partition(topic, number)));
@@ -118,7 +118,7 @@ record NsqAdministration(GatewayContext gateway) {
                             if (one.hasError()) {
                                 throw Errors.refusal(one.getError());
                             }
-                            return one.getOffset();
+                            return one;
                         })
                         .toList());
     }

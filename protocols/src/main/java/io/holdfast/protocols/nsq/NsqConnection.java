@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.Logins;
+import io.holdfast.record.WallClock;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +25,7 @@ final class NsqConnection implements CommandConnection.Protocol {
     private final CommandConnection connection;
     private final NsqGateway gateway;
     private final NsqPublisher publisher;
+    private final long connectedSeconds = WallClock.now().getEpochSecond();
     private NsqIdentity client = NsqIdentity.DEFAULT;
     private @Nullable NsqSubscription subscription;
 
@@ -199,6 +203,21 @@ final class NsqConnection implements CommandConnection.Protocol {
     @Override
     public void closedByOperator(String reason) {
         fail(NsqError.invalid(reason));
+    }
+
+    /** Any thread. */
+    CompletableFuture<NsqClient> describe() {
+        return CompletableFuture.supplyAsync(
+                () -> new NsqClient(
+                        client,
+                        connection.socket().channel().remoteAddress() instanceof InetSocketAddress from
+                                ? NetUtil.toSocketAddressString(from)
+                                : "",
+                        connectedSeconds,
+                        connection.socket().tls() != null,
+                        subscription == null ? NsqClient.Reading.NONE : subscription.describe(),
+                        publisher.published()),
+                connection.loop());
     }
 
     /** Answers the commands so far, and closes. Any thread. */

@@ -19,12 +19,13 @@ public final class NsqGateway implements CommandGateway {
     final boolean acceptsPlaintext;
     private final OpenConnections<NsqConnection> connections;
 
-    public NsqGateway(GatewayContext gateway, BrokerSession.Opener broker) {
+    public NsqGateway(GatewayContext gateway, BrokerSession.Opener broker, NsqActivity activity) {
         this.broker = broker;
-        topics = new NsqTopics(gateway);
+        topics = new NsqTopics(gateway, activity);
         metrics = gateway.newMetrics(Setting.LISTEN_NSQ_PORT.gateway());
         acceptsPlaintext = gateway.config().security().acceptsPlaintext();
         connections = new OpenConnections<>(metrics.connections());
+        activity.watch(connections);
     }
 
     @Override

@@ -31,9 +31,9 @@ public final class NsqHttpGateway implements JsonGateway {
     private final NsqReports reports;
     private final NsqAdministration administration;
 
-    public NsqHttpGateway(GatewayContext gateway) {
+    public NsqHttpGateway(GatewayContext gateway, NsqActivity activity) {
         this.gateway = gateway;
-        topics = new NsqTopics(gateway);
+        topics = new NsqTopics(gateway, activity);
         reports = new NsqReports(gateway);
         administration = new NsqAdministration(gateway);
     }
@@ -60,15 +60,18 @@ public final class NsqHttpGateway implements JsonGateway {
         RequestContext context = request.context();
         gateway.catalog().checkLoaded();
         if (path.equals("stats")) {
-            return reports.stats(
-                    context,
-                    request.query().getOrDefault(TOPIC, ""),
-                    request.query().getOrDefault(CHANNEL, ""));
+            return new NsqStats(
+                            gateway,
+                            topics.activity(),
+                            context,
+                            request.query().getOrDefault(TOPIC, ""),
+                            request.query().getOrDefault(CHANNEL, ""))
+                    .json(flag(request, "include_clients", true));
         }
         return CompletableFuture.completedFuture(
                 switch (path) {
                     case "ping" -> "OK";
-                    case "info" -> reports.info();
+                    case "info" -> reports.info().put("start_time", topics.activity().startSeconds);
                     case "topics" -> reports.topics(context);
                     case "nodes" -> reports.nodes(context);
                     case "channels" -> reports.channels(context, name(request, TOPIC));
@@ -83,10 +86,7 @@ public final class NsqHttpGateway implements JsonGateway {
         return switch (path) {
             case "pub" -> topics.publish(context, name(request, TOPIC), List.of(checked(body)), delayMs(request));
             case "mpub" -> {
-                List<ByteString> messages =
-                        Set.of("false", "0").contains(request.query().getOrDefault("binary", "false"))
-                                ? lines(body)
-                                : NsqCommand.messages(body);
+                List<ByteString> messages = flag(request, "binary", false) ? NsqCommand.messages(body) : lines(body);
                 yield messages.isEmpty()
                         ? topics.createTopic(context, name(request, TOPIC))
                         : topics.publish(context, name(request, TOPIC), messages, 0);
@@ -106,6 +106,10 @@ public final class NsqHttpGateway implements JsonGateway {
                         context, existingTopic(request), name(request, CHANNEL), path.endsWith("/pause"));
             default -> throw new NsqError("NOT_FOUND", "");
         };
+    }
+
+    private static boolean flag(Request request, String parameter, boolean ifAbsent) {
+        return !Set.of("false", "0").contains(request.query().getOrDefault(parameter, String.valueOf(ifAbsent)));
     }
 
     private static String name(Request request, String parameter) {

@@ -2,6 +2,7 @@ package io.holdfast.protocols.nsq;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 
@@ -11,11 +12,18 @@ import java.io.IOException;
  * @param heartbeatMs negative for none
  */
 record NsqIdentity(
-        String name, String library, boolean negotiates, boolean wantsTls, long heartbeatMs, long timeoutMs) {
-    static final NsqIdentity DEFAULT = new NsqIdentity("", "", false, false, 30_000, 60_000);
+        String name,
+        String host,
+        String library,
+        boolean negotiates,
+        boolean wantsTls,
+        long heartbeatMs,
+        long timeoutMs) {
+    static final NsqIdentity DEFAULT = new NsqIdentity("", "", "", false, false, 30_000, 60_000);
     static final int READY_MAX = 2500;
     static final long TIMEOUT_MS_MAX = 900_000;
     private static final long HEARTBEAT_MS_MAX = 60_000;
+    private static final int TEXT_CHARACTERS_MAX = 256;
     private static final long MS_MIN = 1_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -31,14 +39,19 @@ record NsqIdentity(
             throw invalid("must not set sample_rate: Holdfast delivers each message");
         }
         return new NsqIdentity(
-                json.path("client_id").asText(),
-                json.path("user_agent").asText(),
+                text(json, "client_id"),
+                text(json, "hostname"),
+                text(json, "user_agent"),
                 json.path("feature_negotiation").asBoolean(),
                 json.path("tls_v1").asBoolean(),
                 json.path("heartbeat_interval").asLong() == -1
                         ? -1
                         : millis(json, "heartbeat_interval", DEFAULT.heartbeatMs, HEARTBEAT_MS_MAX),
                 millis(json, "msg_timeout", DEFAULT.timeoutMs, TIMEOUT_MS_MAX));
+    }
+
+    private static String text(JsonNode json, String field) {
+        return Ascii.truncate(json.path(field).asText(), TEXT_CHARACTERS_MAX, "...");
     }
 
     private static long millis(JsonNode json, String field, long ifZero, long max) {

@@ -3,7 +3,9 @@ package io.holdfast.protocols.nsq;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.CommandConnection;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class NsqPublisher {
     private static final int MESSAGE_BYTES = 100;
     private static final int BATCH_BYTES = 256 << 10;
+    private static final int COUNTED_TOPICS_MAX = 16;
 
     private final CommandConnection connection;
     private final NsqTopics topics;
+    private final Map<String, Long> published = new HashMap<>();
     private CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
 
     /** Null if the last write has begun. */
@@ -39,6 +43,9 @@ final class NsqPublisher {
                 || openBytes + bytes > BATCH_BYTES) {
             batch = begin(topic, delayMs);
         }
+        if (published.size() < COUNTED_TOPICS_MAX || published.containsKey(topic)) {
+            published.merge(topic, (long) messages.size(), Long::sum);
+        }
         batch.messages.addAll(messages);
         openBytes += bytes;
         connection.holdUntil(stored, bytes);
@@ -59,5 +66,10 @@ final class NsqPublisher {
                 },
                 connection.loop());
         return batch;
+    }
+
+    /** How many messages the client has sent to each of its first topics. */
+    Map<String, Long> published() {
+        return Map.copyOf(published);
     }
 }

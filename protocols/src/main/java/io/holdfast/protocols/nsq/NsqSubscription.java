@@ -41,6 +41,12 @@ final class NsqSubscription implements MessageReceiver {
     private final Map<String, InFlight> inFlight = new HashMap<>();
     private final CompletableFuture<BrokerSession> session;
     private boolean isClosing;
+    private long delivered;
+    private long finished;
+    private long requeued;
+
+    /** Of the channel; 0 until it exists. Set by the thread that has created it. */
+    private volatile long groupId;
 
     NsqSubscription(CommandConnection connection, NsqGateway gateway, NsqIdentity client, Consumer<NsqError> fail) {
         this.connection = connection;
@@ -64,6 +70,7 @@ final class NsqSubscription implements MessageReceiver {
             BrokerChannel from, String topic, String channel, int attemptsLeft) {
         return gateway.topics
                 .createChannel(connection.context(), topic, channel)
+                .thenRun(() -> groupId = gateway.topics.groupId(connection.context(), topic, channel))
                 .thenCompose(ok -> from.consume(
                         topic + "::" + channel, new ConsumerOptions(client.name(), false, 0, List.of(ready)), this))
                 .exceptionallyCompose(failure -> attemptsLeft > 1
@@ -93,6 +100,7 @@ final class NsqSubscription implements MessageReceiver {
             earlier.held.settle(Verdict.RELEASE);
         }
         NsqFrames.deliver(id, held, connection.output());
+        delivered++;
         gateway.metrics.delivered(connection, 1);
     }
 
@@ -119,10 +127,16 @@ final class NsqSubscription implements MessageReceiver {
             return;
         }
         switch (command.name()) {
-            case "FIN" -> message.held.settle(Verdict.ACCEPT);
-            case "REQ" ->
+            case "FIN" -> {
+                message.held.settle(Verdict.ACCEPT);
+                finished++;
+            }
+            case "REQ" -> {
                 message.held.retryAfter(
                         Duration.ofMillis(Math.min(NsqCommand.DELAY_MS_MAX, command.number(2, Long.MAX_VALUE))));
+                requeued++;
+                gateway.topics.activity().add(NsqActivity.Kind.REQUEUES, groupId, 1);
+            }
             default -> inFlight.put(id, timed(message.held, message.sinceNanos));
         }
     }
@@ -132,6 +146,7 @@ final class NsqSubscription implements MessageReceiver {
             boolean isOverdue = nowNanos - message.untilNanos > 0;
             if (isOverdue) {
                 message.held.settle(Verdict.REQUEUE);
+                gateway.topics.activity().add(NsqActivity.Kind.TIMEOUTS, groupId, 1);
             }
             return isOverdue;
         });
@@ -140,6 +155,17 @@ final class NsqSubscription implements MessageReceiver {
     @Override
     public void ended(Refusal cause) {
         connection.execute(() -> fail.accept(NsqError.of("SUB", cause)));
+    }
+
+    NsqClient.Reading describe() {
+        return new NsqClient.Reading(
+                groupId,
+                isClosing ? NsqClient.State.CLOSING : NsqClient.State.SUBSCRIBED,
+                ready.limit(),
+                inFlight.size(),
+                delivered,
+                finished,
+                requeued);
     }
 
     /** The client gets no further message, and can still settle the others. */

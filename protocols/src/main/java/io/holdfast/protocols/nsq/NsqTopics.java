@@ -3,6 +3,7 @@ package io.holdfast.protocols.nsq;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.RequestContext;
@@ -14,6 +15,7 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueGroup;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.SettledRetention;
@@ -26,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /** Creates the topics and channels of NSQ at their first use, and publishes. Except for {@link #stored}, names are Holdfast's. Any thread. */
-record NsqTopics(GatewayContext gateway) {
+record NsqTopics(GatewayContext gateway, NsqActivity activity) {
     private static final Pattern NAME = Pattern.compile("(?=.{1,64}$)[.a-zA-Z0-9_-]+(#ephemeral)?");
     private static final int BATCH_BYTES_MAX = 8 << 20;
     private static final int IN_FLIGHT_MAX = 100_000;
@@ -106,6 +108,12 @@ record NsqTopics(GatewayContext gateway) {
                 });
     }
 
+    /** 0 if there is no such channel. */
+    long groupId(RequestContext context, String topic, String channel) {
+        QueueGroup group = gateway.catalog().findGroup(context, topic, channel);
+        return group == null ? 0 : group.getGroupId();
+    }
+
     private static CompletableFuture<Void> unless(ErrorReason exists, CompletableFuture<?> created) {
         return CompletableFuture.allOf(created).exceptionally(failure -> {
             if (Errors.refusal(failure).reason() != exists) {
@@ -135,6 +143,17 @@ record NsqTopics(GatewayContext gateway) {
                     if (result.hasError()) {
                         throw Errors.refusal(result.getError());
                     }
-                }));
+                }))
+                .thenRun(() -> countBytes(context, topic, messages));
+    }
+
+    private void countBytes(RequestContext context, String topic, List<ByteString> messages) {
+        TopicView view = gateway.catalog().find(context, topic);
+        if (view != null) {
+            activity.add(
+                    NsqActivity.Kind.PUBLISHED_BYTES,
+                    view.id(),
+                    messages.stream().mapToLong(ByteString::size).sum());
+        }
     }
 }

@@ -18,8 +18,10 @@ import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DescribeQueueGroupResponse;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.ListBacklogsResponse;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsResponse;
+import io.holdfast.v1.MetricServiceGrpc;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import java.io.IOException;
 import java.util.List;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The statistics of two topics with two channels each. The API refuses those with the name "bad". */
-class NsqReportsTest {
+class NsqStatsTest {
     private final EmbeddedGateways node = new EmbeddedGateways(false);
 
     @ParameterizedTest
@@ -80,7 +82,13 @@ class NsqReportsTest {
                         (context, request) ->
                                 answer(request.getName(), reason, DescribeQueueGroupResponse.getDefaultInstance()))
                 .build());
-        return new NsqReports(gateway).stats(RequestContext.ofNode(1), "", "");
+        api.add(ApiService.of(MetricServiceGrpc.getServiceDescriptor())
+                .unary(
+                        MetricServiceGrpc.getListBacklogsMethod(),
+                        (context, request) ->
+                                CompletableFuture.completedFuture(ListBacklogsResponse.getDefaultInstance()))
+                .build());
+        return new NsqStats(gateway, new NsqActivity(), RequestContext.ofNode(1), "", "").json(true);
     }
 
     private static <T> CompletableFuture<T> answer(String name, ErrorReason reason, T response) {
