@@ -72,6 +72,11 @@ class SharingContractIT extends HealthyCluster {
         return queuesOf(EnumSet.allOf(CompetingConsumer.class));
     }
 
+    /** The node knows their room when it confirms the subscription. */
+    static Stream<WorkQueue> withPrefetch() {
+        return queuesOf(EnumSet.of(AMQP, STOMP, OPENWIRE, MQTT));
+    }
+
     static Stream<WorkQueue> withExpiry() {
         return queuesOf(EnumSet.complementOf(EnumSet.of(JETSTREAM)));
     }
@@ -135,6 +140,18 @@ class SharingContractIT extends HealthyCluster {
         Worker worker = returnNext(queue, queue.join());
 
         assertThat(worker.finish(3)).containsExactly("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @MethodSource("withPrefetch")
+    void shouldLetWaitingConsumersTakeTurns(WorkQueue queue) throws Exception {
+        queue.declare(Map.of());
+        Worker one = queue.join(Terms.room(100));
+        Worker other = queue.join(Terms.room(100));
+
+        queue.send(JmsServers.numbered(6));
+
+        assertThat(List.of(one.next(), other.next())).map(Job::text).containsExactlyInAnyOrder("0", "1");
     }
 
     @ParameterizedTest

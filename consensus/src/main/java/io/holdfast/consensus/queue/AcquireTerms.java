@@ -48,7 +48,7 @@ public record AcquireTerms(
         return credit == null ? recordsMax : credit.records();
     }
 
-    AcquireTerms withRecordsMax(int max) {
+    public AcquireTerms withRecordsMax(int max) {
         return new AcquireTerms(max, bytesMax, leaseMs, recordBytesMax, followingMax, credit, selection);
     }
 

@@ -143,6 +143,16 @@ public final class NonExpiringLeases {
         });
     }
 
+    /** About how many records wait for a member. It reads none, so it also counts those that have expired or do not match. */
+    public long ready(long groupId) {
+        long startOfLog = partition.startOffset();
+        long endOfLog = partition.stableOffset();
+        return partition.ask(table -> {
+            QueueState state = table.stateOrUnstarted(groupId, startOfLog);
+            return state.runs().records(RunPhase.RUN_PHASE_READY) + Math.max(0, endOfLog - state.next());
+        });
+    }
+
     /** Makes a future of {@code whenReady} fail. If an entry in flight leases records for it, it completes with these instead. */
     public void endWait(CompletableFuture<List<LeasedRecord>> wait) {
         if (!waiters.fail(wait, WAIT_ENDED)) {

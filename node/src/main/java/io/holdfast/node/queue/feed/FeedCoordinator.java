@@ -434,6 +434,15 @@ final class FeedCoordinator {
         }
 
         @Override
+        public long ready() {
+            try {
+                return kept().ready(groupId);
+            } catch (Refusal closed) { // the acquire activates the partition, or gets the error
+                return 0;
+            }
+        }
+
+        @Override
         public boolean mayTake(FeedState feedState) {
             return (isExclusive() ? feedState == active : !dominant.mustWait(feedState)) && !sticky.mustWait(feedState);
         }

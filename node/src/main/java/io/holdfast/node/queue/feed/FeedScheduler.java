@@ -1,11 +1,13 @@
 package io.holdfast.node.queue.feed;
 
+import com.google.common.math.LongMath;
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.LeasedRecord;
 import io.holdfast.consensus.queue.MemberCredit;
 import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.internal.v1.TakeMode;
 import io.holdfast.internal.v1.TakeRequest;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,6 +44,9 @@ final class FeedScheduler {
         CompletableFuture<List<LeasedRecord>> whenReady(String member, AcquireTerms terms);
 
         void endWait(CompletableFuture<List<LeasedRecord>> wait);
+
+        /** About how many records wait for a member. */
+        long ready();
 
         /** Whether the feed may get records for its consumers. */
         boolean mayTake(FeedState feedState);
@@ -86,6 +91,10 @@ final class FeedScheduler {
             this.feedState = feedState;
             this.request = request;
             this.sinceNanos = sinceNanos;
+        }
+
+        int consumers() {
+            return Math.max(1, feedState.attendance.getConsumers());
         }
 
         AcquireTerms terms() {
@@ -208,25 +217,51 @@ final class FeedScheduler {
             if (records.isEmpty() && wasInterrupted) {
                 rest(pending);
             } else if (records.isEmpty() && failure == null) {
-                acquire(pending);
+                deal(pending);
             } else {
                 finish(pending, records, failure);
             }
         });
     }
 
+    /** Divides the ready records among the feeds that wait, by their numbers of consumers. The one that has the turn comes first. */
+    private void deal(PendingTake first) {
+        int priority = topPriority();
+        List<PendingTake> sharing = new ArrayList<>(List.of(first));
+        pendingTakes.stream()
+                .filter(other -> !other.isBusy && !other.isEnding && isAllowed(other, priority))
+                .forEach(sharing::add);
+        long left = sharing.size() == 1 ? Integer.MAX_VALUE : Math.max(1, source.ready());
+        long consumers = sharing.stream().mapToLong(PendingTake::consumers).sum();
+        for (int i = 0; i < sharing.size() && left > 0; i++) {
+            PendingTake next = sharing.get(i);
+            int share = (int) Math.min(
+                    next.request.getRecordsMax(),
+                    LongMath.divide(left * next.consumers(), consumers, RoundingMode.CEILING));
+            left -= share;
+            consumers -= next.consumers();
+            acquire(next, share);
+        }
+    }
+
     private void acquire(PendingTake pending) {
+        acquire(pending, pending.request.getRecordsMax());
+    }
+
+    private void acquire(PendingTake pending, int recordsMax) {
         pending.isBusy = true;
         boolean early = pending.request.getMode() != TakeMode.TAKE_MODE_GET;
-        after(source.acquire(pending.feedState.member, pending.terms(), early), (records, failure) -> {
-            if (!records.isEmpty() || failure != null) {
-                finish(pending, records, failure);
-            } else if (++pending.inVain > IN_VAIN_MAX) {
-                serial.schedule(() -> rest(pending), PAUSE_NANOS);
-            } else {
-                rest(pending);
-            }
-        });
+        after(
+                source.acquire(pending.feedState.member, pending.terms().withRecordsMax(recordsMax), early),
+                (records, failure) -> {
+                    if (!records.isEmpty() || failure != null) {
+                        finish(pending, records, failure);
+                    } else if (++pending.inVain > IN_VAIN_MAX) {
+                        serial.schedule(() -> rest(pending), PAUSE_NANOS);
+                    } else {
+                        rest(pending);
+                    }
+                });
     }
 
     /** What follows a call of the source. The records are empty after a failure. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.LeasedRecord;
+import io.holdfast.internal.v1.Attendance;
 import io.holdfast.internal.v1.TakeMode;
 import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.record.LogRecord;
@@ -23,6 +24,7 @@ class FeedSchedulerTest implements FeedScheduler.Source {
     private final FeedExecutor serial = steps.newSerial();
     private final FeedScheduler scheduler = new FeedScheduler(this, serial);
     private final Map<String, CompletableFuture<List<LeasedRecord>>> waits = new HashMap<>();
+    private final Map<String, Integer> acquired = new HashMap<>();
     private final FeedState a = new FeedState("a");
     private final FeedState b = new FeedState("b");
     private boolean limitsMembers;
@@ -31,7 +33,13 @@ class FeedSchedulerTest implements FeedScheduler.Source {
 
     @Override
     public CompletableFuture<List<LeasedRecord>> acquire(String member, AcquireTerms terms, boolean early) {
+        acquired.put(member, terms.recordsMax());
         return CompletableFuture.completedFuture(ONE);
+    }
+
+    @Override
+    public long ready() {
+        return 40;
     }
 
     @Override
@@ -170,5 +178,18 @@ class FeedSchedulerTest implements FeedScheduler.Source {
         await(b, 0, 10);
 
         assertThat(waits).containsOnlyKeys("a", "b");
+    }
+
+    @Test
+    void shouldDivideABurstAmongTheWaitingFeedsOfTheHighestPriority() {
+        b.attendance = Attendance.newBuilder().setConsumers(3).build();
+        await(a, 0, 1_000);
+        await(b, 0, 1_000);
+        await(new FeedState("lower"), -1, 1_000);
+
+        waits.remove("a").complete(List.of());
+        steps.runAll();
+
+        assertThat(acquired).isEqualTo(Map.of("a", 10, "b", 30));
     }
 }
