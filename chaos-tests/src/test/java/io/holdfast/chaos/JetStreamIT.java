@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.google.common.base.Stopwatch;
 import io.nats.client.KeyValue;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -19,13 +20,16 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -191,6 +195,73 @@ class JetStreamIT {
                         .toString())
                 .contains("\"reason\":\"no JSON\"", "\"consumer\":\"none\"", "\"consumer\":\"explicit\"");
         assertThat(user.call("CONSUMER.NAMES.@", "").get("consumers")).hasSize(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldServeAThousandConsumersAndHundredsOfBuckets() throws Exception {
+        try (TestCluster cluster = TestCluster.startWithAllPorts(3, List.of());
+                NatsClients clients = new NatsClients()) {
+            List<JetStreamUser> users = new ArrayList<>();
+            for (int node = 1; node <= 3; node++) {
+                users.add(new JetStreamUser(clients.connect(cluster.natsAddress(node)), "many"));
+            }
+            JetStreamUser first = users.get(0);
+            await("JetStream", PATIENCE, () -> !first.ask("INFO", "").has("error"));
+            first.create("");
+            Subscription[] pulls = new Subscription[1_000];
+            inParallel("consumers", pulls.length, i -> {
+                users.get(i % 3).consumer("c" + i, "inactive_threshold:20000000000,ack_wait:600000000000");
+                pulls[i] = users.get(i % 3).pull("c" + i, "100");
+            });
+            inParallel("buckets", 300, i -> {
+                KeyValue bucket =
+                        new JetStreamUser(users.get(i % 3).connection(), "b" + i).createBucket(config -> config);
+                bucket.put("key", i);
+                assertThat(bucket.keys()).containsExactly("key");
+                assertThat(bucket.get("key").getValueAsLong()).isEqualTo(i.longValue());
+            });
+
+            first.publish("abc");
+
+            inParallel("deliveries", pulls.length, i -> {
+                for (long sequence = 1; sequence <= 3; sequence++) {
+                    Message message = NatsClients.next(pulls[i]);
+                    assertThat(message.metaData().streamSequence()).isEqualTo(sequence);
+                    message.ack();
+                }
+                assertThat(users.get(i % 3).info("c" + i, "ack_floor/stream_seq"))
+                        .isEqualTo(3);
+            });
+            List.of(pulls).forEach(Subscription::unsubscribe);
+            inParallel(
+                    "expiry",
+                    1,
+                    i -> await(
+                            "the end of the idle consumers",
+                            PATIENCE,
+                            () -> first.call("STREAM.INFO.@", "")
+                                            .requiredAt("/state/consumer_count")
+                                            .asInt()
+                                    == 0));
+            cluster.passed();
+        }
+    }
+
+    private static void inParallel(String phase, int count, ThrowingConsumer<Integer> work) throws Exception {
+        Stopwatch time = Stopwatch.createStarted();
+        AtomicInteger next = new AtomicInteger();
+        Callable<Void> worker = () -> {
+            for (int i; (i = next.getAndIncrement()) < count; ) {
+                work.accept(i);
+            }
+            return null;
+        };
+        for (FutureTask<Void> task :
+                Stream.generate(() -> started(worker)).limit(24).toList()) {
+            task.get();
+        }
+        System.out.println(phase + " took " + time);
     }
 
     @Test

@@ -30,7 +30,8 @@ record NatsServer(StartedProgram program) implements AutoCloseable {
     }
 
     private static NatsServer start(Path folder, List<String> flags) throws IOException {
-        String file = Files.exists(Path.of(OF_DEBIAN)) ? OF_DEBIAN : "nats-server";
+        String file = System.getProperty(
+                "holdfast.nats-server", Files.exists(Path.of(OF_DEBIAN)) ? OF_DEBIAN : "nats-server");
         List<String> command = new ArrayList<>(List.of(file, "--addr=127.0.0.1", "--port=-1"));
         command.addAll(flags);
         return new NatsServer(StartedProgram.start(new ProcessBuilder(command), folder, "nats-server"));

@@ -2,11 +2,13 @@ package io.holdfast.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.common.io.Resources;
 import io.holdfast.testing.EmbeddedNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,14 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends the scripts of {@code nats-scripts.txt}, which explains their format, to nats-server and to a node, and compares the answers. */
+/**
+ * Compares the answers of nats-server and a node: to the scripts of {@code nats-scripts.txt}, which explains their format, and to each
+ * {@link JetStreamProgram}. {@code -Dholdfast.nats-server=FILE} chooses another version of that server.
+ */
 class NatsTranscriptIT {
     private static final String ONLY_ORIGINAL = "- ";
     private static final String ONLY_HOLDFAST = "+ ";
@@ -58,6 +66,74 @@ class NatsTranscriptIT {
                     .toList();
             return dynamicTest(lines.get(0), () -> compare(lines.get(0), lines.subList(1, lines.size())));
         });
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldRunJetStreamProgramsAsNatsServerDoes() {
+        return programs(Long.getLong("holdfast.seed", 1), 1);
+    }
+
+    @TestFactory
+    @Tag("slow")
+    Stream<DynamicTest> shouldRunManyJetStreamPrograms() {
+        return programs(Long.getLong("holdfast.seed", 2), Integer.getInteger("holdfast.seeds", 10));
+    }
+
+    private static Stream<DynamicTest> programs(long firstSeed, int seeds) {
+        return LongStream.range(firstSeed, firstSeed + seeds)
+                .boxed()
+                .flatMap(seed -> Stream.of(JetStreamProgram.Kind.values())
+                        .map(kind -> dynamicTest(kind + " " + seed, () -> run(kind, seed))));
+    }
+
+    private static void run(JetStreamProgram.Kind kind, long seed) throws Exception {
+        try (NatsClients nats = new NatsClients()) {
+            String own = node.gatewayAddress("nats");
+            new JetStreamProgram(
+                            kind,
+                            seed,
+                            List.of(nats.connect(original.address()), nats.connect(original.address())),
+                            List.of(nats.connect(own), nats.connect(own)))
+                    .run();
+        }
+    }
+
+    @Test
+    void shouldRunTheProgramsOfTheManual(@TempDir Path folder) throws Exception {
+        String own = node.gatewayAddress("nats");
+        runExample("Run a first program", Map.of("NATS_URL", original.address()), folder, "parcel 42 is packed");
+        for (String stream : List.of("PARCELS", "KV_status")) {
+            runExample(
+                    "Move from nats-server",
+                    Map.of("FROM", original.address(), "TO", own, "STREAM", stream),
+                    folder,
+                    "copied 1 of 1");
+        }
+        runExample("Run a first program", Map.of("NATS_URL", own), folder, "parcel 42 is packed");
+    }
+
+    private static void runExample(String heading, Map<String, String> variables, Path folder, String output)
+            throws Exception {
+        Path clients = Path.of("compat/nats/clients");
+        assumeTrue(Files.exists(clients.resolve("node_modules")), "needs npm ci in chaos-tests/" + clients);
+        ProcessBuilder command = new ProcessBuilder(
+                "node",
+                "--input-type=module",
+                "--eval",
+                DocumentedSection.of("protocols/jetstream.md", heading).code("js"));
+        command.directory(clients.toFile()).environment().putAll(variables);
+        try (StartedProgram program = StartedProgram.start(command, folder, "node")) {
+            program.await(output);
+            program.awaitSuccess();
+        }
+    }
+
+    @Test
+    void shouldListEachAllowedDifferenceInTheManual() throws IOException {
+        String manual =
+                Files.readString(Path.of("../docs/protocols/jetstream.md")).replaceAll("\\s+", " ");
+        assertThat(JetStreamProgram.Difference.values())
+                .allSatisfy(one -> assertThat(manual).contains(one.sentence));
     }
 
     private static void compare(String name, List<String> script) throws IOException {
