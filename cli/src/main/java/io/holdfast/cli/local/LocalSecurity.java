@@ -26,7 +26,7 @@ public record LocalSecurity(@Nullable Path certificates, boolean acceptsPlaintex
         CertificateAuthority authority = CertificateAuthority.open(certificates);
         for (String host : hosts) {
             if (!authority.has(host)) {
-                authority.createNode(host, List.of(), LIFE);
+                authority.createNode(host, aliases(host), LIFE);
             }
         }
         if (!authority.has(ADMINISTRATOR)) {
@@ -35,12 +35,17 @@ public record LocalSecurity(@Nullable Path certificates, boolean acceptsPlaintex
         return new LocalSecurity(certificates, acceptsPlaintext);
     }
 
+    /** Some clients, such as nsqjs, can check only names. */
+    private static List<String> aliases(String host) {
+        return host.equals("127.0.0.1") ? List.of("localhost") : List.of();
+    }
+
     /** Replaces the certificates of nodes, and that of the user admin. */
     void renew(List<String> hosts) throws IOException {
         if (certificates != null) {
             CertificateAuthority authority = CertificateAuthority.open(certificates);
             for (String host : hosts) {
-                authority.createNode(host, List.of(), LIFE);
+                authority.createNode(host, aliases(host), LIFE);
             }
             authority.createClient(ADMINISTRATOR, LIFE);
         }
