@@ -68,6 +68,7 @@ class ConsoleValuesIT extends HealthyCluster {
             browser.see("Records\n4\n");
             assertThat(browser.texts("h1")).containsExactly("a b\\u202ec");
             browser.click("Trim");
+            browser.click("Show the plan");
             browser.see("This deletes 4 records");
 
             assertThat(browser.run("""

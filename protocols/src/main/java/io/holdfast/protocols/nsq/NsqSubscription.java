@@ -10,6 +10,7 @@ import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.UnsentMessages;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.ErrorReason;
@@ -85,7 +86,7 @@ final class NsqSubscription implements MessageReceiver {
 
     @Override
     public CompletableFuture<?> receive(List<HeldMessage> messages) {
-        return CompletableFuture.runAsync(() -> messages.forEach(this::deliver), connection.loop())
+        return CompletableFuture.runAsync(() -> UnsentMessages.send(messages, this::deliver), connection.loop())
                 .thenCompose(ok -> connection.output().whenRoom());
     }
 
