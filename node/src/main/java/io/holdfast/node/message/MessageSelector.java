@@ -129,8 +129,7 @@ public final class MessageSelector {
             case "JMSDestination" -> JmsFields.qualified(JmsFields.destination(message));
             case "JMSReplyTo" -> JmsFields.qualified(message.properties().text(MessageProperty.REPLY_TO));
             case "JMSXGroupSeq" -> Objects.requireNonNullElse(stored(name, message), 0L);
-            case "JMSXUserID" ->
-                stored(message.properties().bytes(MessageProperty.USER_ID) == null ? name : "amqp-user-id", message);
+
             case "amqp-delivery-mode" -> JmsFields.isPersistent(message) ? stored(name, message) : "1";
             case HeaderNames.JMS_EXPIRATION -> JmsFields.expirationMs(message);
             default -> stored(name, message);

@@ -16,7 +16,10 @@ import io.holdfast.v1.TypedValue;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Translates between the headers of STOMP frames, and the properties and headers of messages. */
@@ -24,6 +27,8 @@ final class MessageHeaders {
     private static final int SHORT_BYTES_MAX = 255;
     private static final int PRIORITY_MAX = 255;
     private static final String PERSISTENT = "2";
+    /** JMS reads it if the message lacks the property. */
+    private static final String JMS_MESSAGE_ID = HeaderNames.JMS_ESCAPE_PREFIX + "amqp-message-id";
     /** A smaller value of {@code expires} lies before the year 2001. It is 0 for "never", or a header of the application. */
     private static final long EXPIRES_MS_MIN = 1_000_000_000_000L;
 
@@ -82,6 +87,8 @@ final class MessageHeaders {
         boolean isText = type == null ? !send.has("content-length") : Ascii.equalsIgnoreCase(type, "text");
         Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
         headers.put(JmsFields.OF_STOMP, TypedValues.of("1"));
+        Random random = ThreadLocalRandom.current();
+        headers.put(JMS_MESSAGE_ID, TypedValues.of("ID:" + new UUID(random.nextLong(), random.nextLong())));
         headers.put(JmsFields.BODY, TypedValues.of(isText ? "text" : "bytes"));
         headers.put(
                 HeaderNames.JMS_TIMESTAMP,

@@ -34,7 +34,7 @@ final class QueueContents {
     private long held;
     private long heldSmallBytes;
 
-    /** @param dropsOldest whether ready messages make room for a new one when no memory is left */
+    /** @param dropsOldest whether ready messages make room for a new one when the queue is full */
     QueueContents(
             QueueSettings settings, boolean dropsOldest, QueueMemory.Share memory, PendingDeadLetters deadLetters) {
         this.settings = settings;
@@ -52,7 +52,7 @@ final class QueueContents {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
         QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare());
         while (!memory.take(entry)) {
-            if (!dropsOldest || ready.isEmpty()) {
+            if (!dropsOldest || !canMakeRoom(entry)) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_OVERLOADED,
                         "consume messages: the temporary queue has no memory left");
@@ -66,6 +66,12 @@ final class QueueContents {
         entry.deadline = now + TimeUnit.MILLISECONDS.toNanos(Math.min(delay.toMillis(), QueueSettings.MILLIS_MAX));
         delayed.add(entry);
         return true;
+    }
+
+    /** Only within the limit of the queue. The node gains nothing from a message that other queues share. */
+    private boolean canMakeRoom(QueuedMessage entry) {
+        long excess = memory.excess(entry);
+        return excess > 0 && excess <= ready.bodyBytes() + (long) ready.size() * QueuedMessage.MESSAGE_BYTES;
     }
 
     private long expiry(BrokerMessage message, long now) {

@@ -103,7 +103,7 @@ final class QueueMemory {
 
         /** One thread at a time. Counts and reports a refusal. */
         boolean take(QueuedMessage entry) {
-            if (queueBytes.get() + entry.bytes > limits.queueBytesMax()) {
+            if (excess(entry) > 0) {
                 refused(Setting.TEMPORARY_QUEUE_MEMORY);
                 return false;
             }
@@ -115,6 +115,11 @@ final class QueueMemory {
             tenant.take(entry);
             queueBytes.addAndGet(entry.bytes);
             return true;
+        }
+
+        /** By how many bytes the entry would exceed the limit of the queue. */
+        long excess(QueuedMessage entry) {
+            return queueBytes.get() + entry.bytes - limits.queueBytesMax();
         }
 
         private boolean fitsNode(QueuedMessage entry) {
@@ -138,7 +143,7 @@ final class QueueMemory {
             long now = clock.now();
             if (now >= due && nextWarning.compareAndSet(due, now + WARNING_NANOS)) {
                 LOG.warn(
-                        "temporary queue '{}' refuses messages: consume them faster, use a durable queue, or raise {}",
+                        "temporary queue '{}' refuses or drops messages: consume them faster, use a durable queue, or raise {}",
                         queue,
                         limit.key());
             }

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.message.ActiveMqQueues;
@@ -21,6 +22,7 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.protocols.rabbitmq.exchange.Topology;
 import io.holdfast.protocols.rabbitmq.exchange.TopologyLookups;
+import io.holdfast.text.Printable;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
@@ -31,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All temporary AMQP and STOMP queues of the cluster, for the connections of this node. It keeps the messages of those that were declared
@@ -38,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * thread for one queue take effect in their order.
  */
 public final class TemporaryQueues implements QueueReader, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TemporaryQueues.class);
+    private static final double WARNINGS_PER_SECOND = 1.0 / 60;
     private static final long TICK_MS = 1_000;
 
     private final ClusterState state;
@@ -49,6 +55,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     private final QueueLinks links;
     private final RepeatedTask ticks;
     private final Topology.Listener listener = new RowChanges();
+    private final RateLimiter warnings = RateLimiter.create(WARNINGS_PER_SECOND);
 
     /** What became of a message. */
     public enum Added {
@@ -94,9 +101,21 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
             return offer(queue, message, delay);
         }
         int host = queue.getTemporary().getNodeId();
-        return host != state.nodeId() && state.isDown(host)
-                ? CompletableFuture.completedFuture(Added.GONE)
-                : offer(queue, message, delay).thenApply(added -> added == Added.NO_ROOM ? Added.GONE : added);
+        if (host != state.nodeId() && state.isDown(host)) {
+            metrics.refusedBetweenNodes.inc();
+            return CompletableFuture.completedFuture(missed(queue));
+        }
+        return offer(queue, message, delay).thenApply(added -> added == Added.NO_ROOM ? missed(queue) : added);
+    }
+
+    private Added missed(DeclaredQueue queue) {
+        if (warnings.tryAcquire()) {
+            LOG.warn(
+                    "the subscriber of temporary queue '{}' misses messages: its node {} lacks memory, or does not answer",
+                    Printable.of(queue.getDeclaration().getName()),
+                    queue.getTemporary().getNodeId());
+        }
+        return Added.GONE;
     }
 
     private CompletableFuture<Added> offer(DeclaredQueue queue, BrokerMessage message, Duration delay) {
