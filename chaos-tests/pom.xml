@@ -64,6 +64,7 @@
         <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testing</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-amqp</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-stomp</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-engine</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-languages</artifactId><scope>test</scope></dependency>

@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.chaos.workload.JmsLibrary;
+import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
+import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Source;
@@ -93,5 +99,50 @@ class JmsConnectionsIT extends JmsServers {
 
         assertThat(wire.next(Close.class).getError().getDescription()).startsWith("send ");
         assertThat(other.send(new Close()).next(Close.class).getError()).isNull();
+    }
+
+    @ParameterizedTest
+    @MethodSource("holdfast")
+    void shouldRefuseATooLargeMessageWithoutAFailover(Target target) throws Exception {
+        Connection connection =
+                keep(target.library.failover(List.of(target.address()), "").createConnection());
+        connection.start();
+        Session session = connection.createSession();
+        Queue queue = session.createQueue(newName());
+        BytesMessage large = session.createBytesMessage();
+        large.writeBytes(new byte[17 << 20]);
+        MessageProducer producer = session.createProducer(queue);
+
+        assertThatThrownBy(() -> producer.send(large)).isInstanceOf(JMSException.class);
+
+        send(session, queue, "small");
+        assertThat(texts(session.createConsumer(queue), 1)).containsExactly("small");
+    }
+
+    /** The first connection stays open, as it does for a node that has not noticed a break. */
+    @ParameterizedTest
+    @MethodSource("openWire")
+    void shouldLetOnlyTheSameConnectionTakeOverAClientId(Target target) throws Exception {
+        String id = newName();
+        ActiveMQConnection first = (ActiveMQConnection) target.connect("?jms.clientID=" + id);
+        Session session = first.createSession(Session.CLIENT_ACKNOWLEDGE);
+        Queue queue = session.createQueue(newName());
+        send(session, queue, "held");
+        next(session.createConsumer(queue));
+
+        assertThatThrownBy(() -> reconnect(target, id, "ID:another")).isInstanceOf(InvalidClientIDException.class);
+        reconnect(target, id, first.getConnectionInfo().getConnectionId().getValue());
+
+        assertThat(texts(target.session().createConsumer(queue), 1)).containsExactly("held");
+        closeBroken(first);
+    }
+
+    private void reconnect(Target target, String clientId, String connectionId) throws Exception {
+        ActiveMQConnection again = (ActiveMQConnection) target.factory().createConnection();
+        keep(() -> closeBroken(again));
+        again.getConnectionInfo().setConnectionId(new ConnectionId(connectionId));
+        again.getConnectionInfo().setFailoverReconnect(true);
+        again.setWatchTopicAdvisories(false);
+        again.setClientID(clientId);
     }
 }

@@ -5,7 +5,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Preconditions;
 import io.holdfast.chaos.workload.JmsLibrary;
+import jakarta.jms.JMSContext;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import java.io.File;
 import java.lang.annotation.Target;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,11 +19,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.camel.CamelContext;
 import org.apache.camel.ProducerTemplate;
 import org.apache.camel.builder.RouteBuilder;
 import org.apache.camel.component.jms.JmsComponent;
 import org.apache.camel.impl.DefaultCamelContext;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -126,5 +135,31 @@ class JmsFrameworksIT extends JmsServers {
         try (StartedProgram rhea = StartedProgram.start(command, folder, "rhea")) {
             rhea.await("(?m)^passed$");
         }
+    }
+
+    @Test
+    void shouldRunTheProgramOfTheManual(@TempDir Path folder) throws Exception {
+        Path source = Files.writeString(
+                folder.resolve("Orders.java"),
+                DocumentedSection.of("protocols/jms.md", "Send and receive").code("java"));
+        String libraries = jarOf(ActiveMQConnectionFactory.class) + File.pathSeparator + jarOf(JMSContext.class);
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", libraries, source.toString()))
+                .isZero();
+
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+            loader.loadClass("Orders").getMethod("main", String[].class).invoke(null, (Object)
+                    new String[] {"tcp://" + cluster.openWireAddress(1)});
+        }
+
+        Session session = new Target(JmsLibrary.OPENWIRE, true).session();
+        Queue orders = session.createQueue("new-orders");
+        send(session, orders, "next");
+        assertThat(texts(session.createConsumer(orders), 1)).containsExactly("next");
+    }
+
+    private static Path jarOf(Class<?> type) throws Exception {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 }

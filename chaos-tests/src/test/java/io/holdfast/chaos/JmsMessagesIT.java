@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -163,5 +164,16 @@ class JmsMessagesIT extends JmsServers {
         MessageConsumer consumer = session.createConsumer(queue);
         assertThat(texts(consumer, 1)).containsExactly("text");
         assertThat(next(consumer).getBody(byte[].class)).asString(UTF_8).isEqualTo("forged");
+    }
+
+    @Test
+    void shouldShowStompNoHeadersThatItHasAddedForJms() throws Exception {
+        StompWire stomp = new Target(JmsLibrary.OPENWIRE, true).stomp();
+        String destination = "destination:/topic/" + newName();
+        stomp.confirmed("SUBSCRIBE", "", destination, "id:1");
+
+        stomp.confirmed("SEND", "text", destination, "own:1");
+
+        assertThat(stomp.next().headers().keySet()).contains("own").noneMatch(name -> name.startsWith("x-jms-"));
     }
 }

@@ -24,11 +24,47 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Queues, selectors, message groups and transactions. */
 class JmsQueuesIT extends JmsServers {
+    LongStream seeds() {
+        Long seed = Long.getLong("holdfast.seed");
+        return seed == null ? LongStream.rangeClosed(1, Long.getLong("holdfast.seeds", 4)) : LongStream.of(seed);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldGiveARandomProgramTheResultsOfActiveMq(long seed) throws Exception {
+        System.out.println("seed " + seed);
+        List<String> expected = runProgram(seed, false);
+
+        assertThat(expected).anyMatch(note -> note.contains("body="));
+        assertThat(runProgram(seed, true)).as("seed %d", seed).containsExactlyElementsOf(expected);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldGiveManyRandomProgramsTheResultsOfActiveMq() throws Exception {
+        for (long seed = 1_001; seed <= 1_060; seed++) {
+            shouldGiveARandomProgramTheResultsOfActiveMq(seed);
+            closeClients();
+        }
+    }
+
+    private List<String> runProgram(long seed, boolean isHoldfast) throws Exception {
+        int own = Math.floorMod(seed, 2);
+        return new JmsProgram(
+                        seed,
+                        new Target(JmsLibrary.values()[own], isHoldfast),
+                        new Target(JmsLibrary.values()[1 - own], isHoldfast))
+                .run();
+    }
+
     @ParameterizedTest
     @MethodSource("both")
     void shouldRedeliverOnlyWhatTheProgramHasSeen(Target target) throws Exception {

@@ -27,6 +27,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.region.policy.VMPendingDurableSubscriberMessageStoragePolicy;
+import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,10 +40,12 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class JmsServers {
     static final long PATIENCE_MS = 60_000;
+    static final int TEMPORARY_QUEUE_BYTES = 4 << 20;
 
     EmbeddedCluster cluster;
     HoldfastClient client;
     private BrokerService activeMq;
+    private TransportConnector stompConnector;
     private final Map<JmsLibrary, TransportConnector> connectors = new EnumMap<>(JmsLibrary.class);
     private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
     private final AtomicInteger numbers = new AtomicInteger();
@@ -61,6 +67,13 @@ abstract class JmsServers {
                 return "127.0.0.1:" + connectors.get(library).getConnectUri().getPort();
             }
             return library == JmsLibrary.OPENWIRE ? cluster.openWireAddress(node) : cluster.amqpAddress(node);
+        }
+
+        StompWire stomp() throws Exception {
+            return keep(StompWire.connected(
+                    isHoldfast
+                            ? cluster.stompAddress(2)
+                            : "127.0.0.1:" + stompConnector.getConnectUri().getPort()));
         }
 
         ConnectionFactory factory() throws Exception {
@@ -111,17 +124,37 @@ abstract class JmsServers {
         activeMq.setUseJmx(false);
         activeMq.setUseShutdownHook(false);
         activeMq.setSchedulerSupport(true);
+        activeMq.setDestinationPolicy(inOrder());
         connectors.put(JmsLibrary.OPENWIRE, activeMq.addConnector("tcp://127.0.0.1:0"));
         connectors.put(
-                JmsLibrary.QPID, activeMq.addConnector("amqp://127.0.0.1:0?wireFormat.allowNonSaslConnections=true"));
+                JmsLibrary.QPID,
+                activeMq.addConnector(
+                        "amqp://127.0.0.1:0?wireFormat.allowNonSaslConnections=true&transport.transformer=jms"));
+        stompConnector = activeMq.addConnector("stomp://127.0.0.1:0");
         activeMq.start();
         cluster = EmbeddedCluster.startWith(
-                3, List.of(RunningCluster.OPENWIRE, RunningCluster.AMQP, RunningCluster.STOMP, RunningCluster.NSQ));
+                3,
+                List.of(
+                        RunningCluster.OPENWIRE,
+                        RunningCluster.AMQP,
+                        RunningCluster.STOMP,
+                        RunningCluster.NSQ,
+                        "temporary.queue-memory=" + (TEMPORARY_QUEUE_BYTES >> 20) + "MiB"));
         client = cluster.connect();
         RunningCluster.await(
                 "feature level 3",
                 RunningCluster.PATIENCE,
                 () -> client.cluster().describe().featureLevel() >= 3);
+    }
+
+    /** By default, persistent messages and others can overtake each other in ActiveMQ. */
+    private static PolicyMap inOrder() {
+        PolicyEntry entry = new PolicyEntry();
+        entry.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
+        entry.setPendingDurableSubscriberPolicy(new VMPendingDurableSubscriberMessageStoragePolicy());
+        PolicyMap policies = new PolicyMap();
+        policies.setDefaultEntry(entry);
+        return policies;
     }
 
     <T extends AutoCloseable> T keep(T resource) {

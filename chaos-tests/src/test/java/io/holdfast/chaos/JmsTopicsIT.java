@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -170,5 +172,39 @@ class JmsTopicsIT extends JmsServers {
         assertThatThrownBy(() -> session.createConsumer(session.createTopic("t"), "a = '" + "x".repeat(9_000) + "'"))
                 .hasMessageContaining("at most 8192 characters");
         send(session, session.createTopic("t"), "the connection still works");
+    }
+
+    @Test
+    void shouldDropTheOldestMessagesOfAHangingSubscriber() throws Exception {
+        Target target = new Target(JmsLibrary.OPENWIRE, true);
+        Session session = target.session();
+        Topic topic = session.createTopic(newName());
+        MessageConsumer hanging =
+                target.connect("?jms.prefetchPolicy.all=0").createSession().createConsumer(topic);
+
+        String third = "x".repeat(TEMPORARY_QUEUE_BYTES / 3);
+        send(session, topic, "a" + third, "b" + third, "c" + third, "too large" + third.repeat(3));
+
+        assertThat(texts(hanging, 2)).map(text -> text.charAt(0)).containsExactly('b', 'c');
+    }
+
+    @ParameterizedTest
+    @MethodSource("openWire")
+    void shouldNameTheTopicAndTheExceptionInADeadLetter(Target target) throws Exception {
+        Session session = target.session();
+        Topic topic = session.createTopic(newName());
+        target.connect("?jms.redeliveryPolicy.maximumRedeliveries=0&jms.clientID=" + newName())
+                .createSession()
+                .createDurableSubscriber(topic, "s")
+                .setMessageListener(message -> {
+                    throw new IllegalStateException("no stock");
+                });
+        send(session, topic, "order");
+
+        Message letter = next(session.createConsumer(
+                session.createQueue("ActiveMQ.DLQ"), "JMSDestination = 'topic://" + topic.getTopicName() + "'"));
+
+        assertThat((Object) ((ActiveMQMessage) letter).getOriginalDestination()).isEqualTo(topic);
+        assertThat(letter.getStringProperty("dlqDeliveryFailureCause")).endsWith("IllegalStateException: no stock");
     }
 }
