@@ -22,7 +22,6 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.protocols.rabbitmq.exchange.Topology;
 import io.holdfast.protocols.rabbitmq.exchange.TopologyLookups;
-import io.holdfast.text.Printable;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
@@ -112,7 +111,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         if (warnings.tryAcquire()) {
             LOG.warn(
                     "the subscriber of temporary queue '{}' misses messages: its node {} lacks memory, or does not answer",
-                    Printable.of(queue.getDeclaration().getName()),
+                    queue.getDeclaration().getName(),
                     queue.getTemporary().getNodeId());
         }
         return Added.GONE;
