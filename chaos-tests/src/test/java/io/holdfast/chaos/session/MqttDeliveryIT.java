@@ -185,6 +185,20 @@ class MqttDeliveryIT {
     }
 
     @Test
+    void shouldStoreWhatAClientLeavesUnacknowledgedOnEachConnection() throws IOException {
+        try (Device subscriber = connect(2, "hasty", 0, 10)) {
+            subscriber.subscribe("hasty", 1);
+            for (int i = 1; i <= 3; i++) {
+                try (Device publisher = connect(1, "hasty-publisher", 0, 10)) {
+                    publisher.offer(1, "hasty=" + i);
+                }
+            }
+
+            assertThat(subscriber.take(3)).containsExactly("hasty=1", "hasty=2", "hasty=3");
+        }
+    }
+
+    @Test
     void shouldLeaveOutItsOwnMessagesIfAsked() throws IOException {
         try (Device own = connect(1, "local", 0, 10);
                 Device other = connect(2, "local-other", 0, 10)) {

@@ -1,13 +1,11 @@
 package io.holdfast.node.log;
 
 import com.google.common.cache.CacheBuilder;
-import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +29,6 @@ public final class ConnectionFence {
             .expireAfterWrite(MEMORY)
             .<Long, Long>build()
             .asMap();
-
-    /** The number that stands for a client. Retained messages store it, so it must not change. */
-    public static long client(String clientId) {
-        return Hashing.sha256().hashString(clientId, StandardCharsets.UTF_8).asLong();
-    }
 
     /**
      * Appends a batch, unless one of its connections is fenced. Such a batch still goes to the partition, with a condition that never holds.

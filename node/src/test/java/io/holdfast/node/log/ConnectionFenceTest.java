@@ -16,7 +16,7 @@ class ConnectionFenceTest {
 
     private static ConnectionEpoch connection(String clientId, long epoch) {
         return ConnectionEpoch.newBuilder()
-                .setClient(ConnectionFence.client(clientId))
+                .setClient(clientId.hashCode())
                 .setEpoch(epoch)
                 .build();
     }

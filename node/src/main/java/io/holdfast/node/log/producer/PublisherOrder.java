@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The order of one connection's messages, for a client that continues on its next connection. After a message that the client will send
- * again, the later ones fail too, wherever they wait. {@link ConnectionFence} keeps them from following those of the next connection. Any
+ * again, the later ones fail too, although they already wait for their partition. {@link ConnectionFence} keeps them from following those of the next connection. Any
  * thread.
  */
 public final class PublisherOrder {
@@ -32,11 +32,6 @@ public final class PublisherOrder {
         return new Ticket(lastNumber.incrementAndGet());
     }
 
-    /** Whether each further message fails. */
-    public boolean isInterrupted() {
-        return firstGap.get() != null;
-    }
-
     /** The place of one message in the order. */
     public final class Ticket {
         private final long number;
@@ -45,14 +40,15 @@ public final class PublisherOrder {
             this.number = number;
         }
 
-        public void refused(Refusal why) {
+        void refused(Refusal why) {
             if (isSentAgain.test(why)) {
                 firstGap.updateAndGet(known -> known != null && known.number <= number ? known : new Gap(number, why));
             }
         }
 
         /** The refusal of an earlier message that this one would overtake; null if there is none. */
-        public @Nullable Refusal interruption() {
+        @Nullable
+        Refusal interruption() {
             Gap gap = firstGap.get();
             return gap != null && gap.number < number ? gap.why : null;
         }

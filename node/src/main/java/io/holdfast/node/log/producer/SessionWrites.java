@@ -74,7 +74,14 @@ public final class SessionWrites {
             boolean isResultQuick,
             PublisherOrder.@Nullable Ticket ticket) {
         int size = size(record);
-        producer.reserve(size, canWait);
+        try {
+            producer.reserve(size, canWait);
+        } catch (Refusal refusal) {
+            if (ticket != null) {
+                ticket.refused(refusal);
+            }
+            throw refusal;
+        }
         Round mine;
         synchronized (this) {
             mine = round;

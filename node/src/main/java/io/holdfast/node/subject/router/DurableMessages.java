@@ -1,6 +1,8 @@
 package io.holdfast.node.subject.router;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.log.producer.PublisherOrder;
@@ -14,6 +16,7 @@ import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.PublishResult;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -71,12 +74,23 @@ public final class DurableMessages {
         pauses.count(destinations.of(subject).limited(), bytes);
     }
 
-    /**
-     * Stores a checked message after the earlier ones, in the topic and in its bound queues. Live subscribers get it when the topic has it.
-     *
-     * @param topic from {@link FallbackTopic#topicOf}
-     */
-    public CompletableFuture<Void> store(LiveMessage message, TopicRow topic, PublisherOrder.Ticket ticket) {
+    /** Stores the messages of one connection. */
+    public interface OrderedStore {
+        /**
+         * Stores a checked message after the earlier ones, in the topic and in its bound queues. Live subscribers get it when the topic has it.
+         *
+         * @param topic from {@link FallbackTopic#topicOf}
+         */
+        CompletableFuture<Void> store(LiveMessage message, TopicRow topic);
+    }
+
+    /** See {@link PublisherOrder}. */
+    public OrderedStore ordered(Supplier<ConnectionEpoch> connection, Predicate<Refusal> isSentAgain) {
+        PublisherOrder order = new PublisherOrder(connection, isSentAgain);
+        return (message, topic) -> store(message, topic, order.next());
+    }
+
+    private CompletableFuture<Void> store(LiveMessage message, TopicRow topic, PublisherOrder.Ticket ticket) {
         Subject subject = message.subject();
         LogRecord record = RecordSubjects.with(message.record(), subject, message.replyTo());
         LiveMessage live =
@@ -110,7 +124,7 @@ public final class DurableMessages {
         return router.node.state().image().supports(FeatureLevel.THIRD);
     }
 
-    /** As {@link #store}, but the caller has its own way to store and deliver the message. Only its memory is counted here. */
+    /** As {@link OrderedStore#store}, but the caller has its own way to store and deliver the message. Only its memory is counted here. */
     public CompletableFuture<Void> hold(LogRecord stored, Supplier<CompletableFuture<Void>> way) {
         CompletableFuture<Void> ended = writes.hold(stored, way);
         pauses.forMemory(writes.room());

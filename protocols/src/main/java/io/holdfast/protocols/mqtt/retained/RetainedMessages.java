@@ -1,5 +1,6 @@
 package io.holdfast.protocols.mqtt.retained;
 
+import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -10,7 +11,6 @@ import io.holdfast.internal.v1.RetainResult;
 import io.holdfast.internal.v1.RetainWriter;
 import io.holdfast.internal.v1.RetainedRow;
 import io.holdfast.node.config.NodeConfig.Limits;
-import io.holdfast.node.log.ConnectionFence;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.metadata.SystemTopics;
@@ -21,6 +21,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.ErrorReason;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -149,8 +150,13 @@ public final class RetainedMessages {
     }
 
     private static RetainWriter.Builder writer(Turn turn) {
-        long client = ConnectionFence.client(turn.clientId);
+        long client = clientHash(turn.clientId);
         return RetainWriter.newBuilder().setClient(client).setEpoch(turn.epoch).setSequence(turn.sequence);
+    }
+
+    /** The number that stands for a client. Rows store it, so it must not change. */
+    public static long clientHash(String clientId) {
+        return Hashing.sha256().hashString(clientId, StandardCharsets.UTF_8).asLong();
     }
 
     static RetainedRow.Builder row(LogRecord record) {

@@ -2,15 +2,13 @@ package io.holdfast.protocols.mqtt.session.publish;
 
 import com.google.common.base.Suppliers;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.log.producer.PublisherOrder;
-import io.holdfast.node.log.producer.PublisherOrder.Ticket;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.task.FutureSequencer;
+import io.holdfast.protocols.mqtt.session.client.FinalRefusals;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.Subject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,21 +27,25 @@ final class PublishQueue {
 
     private final FutureSequencer steps;
     private final SubjectOrder subjectOrder;
-    private final PublisherOrder order;
+    private final boolean repeatsRefused;
     /** Of the messages that wait; 0 only if there are none. */
     private long bytes;
 
     private @Nullable CompletableFuture<Void> room;
 
-    PublishQueue(Executor thread, SubjectOrder subjectOrder, PublisherOrder order) {
+    /** Why the client must send a message again on its next connection. Any thread sets it. */
+    private volatile @Nullable Refusal interruption;
+
+    /** @param repeatsRefused whether the client sends a message again even after a final refusal */
+    PublishQueue(Executor thread, SubjectOrder subjectOrder, boolean repeatsRefused) {
         steps = new FutureSequencer(thread);
         this.subjectOrder = subjectOrder;
-        this.order = order;
+        this.repeatsRefused = repeatsRefused;
     }
 
     /** Returns true if a message of QoS 0 need not wait. The caller must then publish it at once. */
     boolean tryPass(Subject subject) {
-        boolean isFree = bytes == 0 && subjectOrder.isFree(subject) && !order.isInterrupted();
+        boolean isFree = bytes == 0 && subjectOrder.isFree(subject) && interruption == null;
         if (isFree) {
             subjectOrder.sentLive(subject);
         }
@@ -59,15 +61,13 @@ final class PublishQueue {
             Qos qos,
             int messageBytes,
             CompletableFuture<?> ready,
-            Function<Ticket, CompletableFuture<Void>> step) {
-        Ticket ticket = order.next();
-        Supplier<CompletableFuture<?>> inTurn = Suppliers.memoize(() -> ticket.interruption() == null
-                ? CompletableFuture.allOf(ready, subjectOrder.await(subject, qos))
-                : ready);
+            Supplier<CompletableFuture<Void>> step) {
+        Supplier<CompletableFuture<?>> inTurn = Suppliers.memoize(
+                () -> interruption == null ? CompletableFuture.allOf(ready, subjectOrder.await(subject, qos)) : ready);
         return enqueue(messageBytes, inTurn, () -> {
-            CompletableFuture<Void> result = take(ticket, inTurn.get(), step).whenComplete((ok, failure) -> {
+            CompletableFuture<Void> result = take(inTurn.get(), step).whenComplete((ok, failure) -> {
                 if (failure != null) {
-                    ticket.refused(Errors.refusal(failure));
+                    refused(Errors.refusal(failure));
                 }
             });
             if (qos == Qos.AT_MOST_ONCE) {
@@ -79,15 +79,25 @@ final class PublishQueue {
         });
     }
 
-    private static CompletableFuture<Void> take(
-            Ticket ticket, CompletableFuture<?> ready, Function<Ticket, CompletableFuture<Void>> step) {
+    private CompletableFuture<Void> take(CompletableFuture<?> ready, Supplier<CompletableFuture<Void>> step) {
         try {
             ready.join();
-            Refusal earlier = ticket.interruption();
-            return earlier == null ? step.apply(ticket) : CompletableFuture.failedFuture(earlier);
+            Refusal earlier = interruption;
+            return earlier == null ? step.get() : CompletableFuture.failedFuture(earlier);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(Errors.refusal(e));
         }
+    }
+
+    private void refused(Refusal refusal) {
+        if (isSentAgain(refusal)) {
+            interruption = refusal;
+        }
+    }
+
+    /** Whether the client repeats a message after this refusal. Any thread. */
+    boolean isSentAgain(Refusal refusal) {
+        return repeatsRefused || !FinalRefusals.isFinal(refusal);
     }
 
     /** Takes a step when all messages so far have begun or failed. */

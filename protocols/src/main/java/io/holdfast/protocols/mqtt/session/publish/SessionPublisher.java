@@ -1,13 +1,13 @@
 package io.holdfast.protocols.mqtt.session.publish;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.producer.PublisherOrder;
-import io.holdfast.node.log.producer.PublisherOrder.Ticket;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.DurableMessages;
 import io.holdfast.node.subject.router.RouterSession;
+import io.holdfast.protocols.mqtt.retained.RetainedMessages;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages.Turn;
 import io.holdfast.protocols.mqtt.session.client.FinalRefusals;
 import io.holdfast.protocols.mqtt.session.client.Publication;
@@ -19,7 +19,6 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +32,7 @@ public final class SessionPublisher {
     private final PublishContext publishing;
     private final RouterSession session;
     private final DurableMessages kept;
+    private final DurableMessages.OrderedStore topics;
     private final SessionListener listener;
     private final PublishQueue queue;
     private final String clientId;
@@ -50,11 +50,15 @@ public final class SessionPublisher {
         this.kept = session.kept();
         this.listener = listener;
         this.queue = new PublishQueue(
-                listener.thread(),
-                new SubjectOrder(owned.earlierWills(), kept::delivered),
-                new PublisherOrder(owned::connection, why -> repeatsRefused || !FinalRefusals.isFinal(why)));
+                listener.thread(), new SubjectOrder(owned.earlierWills(), kept::delivered), repeatsRefused);
         this.clientId = owned.clientId();
         this.epoch = owned.epoch();
+        ConnectionEpoch connection = ConnectionEpoch.newBuilder()
+                .setClient(RetainedMessages.clientHash(clientId))
+                .setEpoch(epoch)
+                .build();
+        this.topics = kept.ordered(
+                () -> owned.isLost() ? connection.toBuilder().setLost(true).build() : connection, queue::isSentAgain);
     }
 
     /** At most once. Throws a refusal that is known at once; the listener gets later ones. A message that cannot be retained is still delivered. */
@@ -69,7 +73,7 @@ public final class SessionPublisher {
         int bytes = kept.check(subject, stored);
         CompletableFuture<Void> retained = publication.retain() ? publishing.retain(subject, stored, nextTurn()) : DONE;
         CompletableFuture<Void> delivered = queue.add(
-                        subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), ticket -> {
+                        subject, Qos.AT_MOST_ONCE, bytes, retained.exceptionally(failure -> null), () -> {
                             publishNow(publication);
                             return retained;
                         })
@@ -98,7 +102,7 @@ public final class SessionPublisher {
         try {
             int bytes = admit(message.subject(), stored);
             CompletableFuture<TopicRow> topic = publishing.topicOf(message.subject());
-            return add(publication, stored, bytes, topic, ticket -> kept.store(message, topic.join(), ticket));
+            return add(publication, stored, bytes, topic, () -> topics.store(message, topic.join()));
         } catch (Refusal refusal) {
             return await(publication, CompletableFuture.failedFuture(refusal));
         }
@@ -118,7 +122,7 @@ public final class SessionPublisher {
         LogRecord stored = PublishHeaders.toStored(publication, clientId);
         try {
             int bytes = admit(publication.message().subject(), stored);
-            return add(publication, stored, bytes, DONE, ticket -> kept.hold(stored, receive));
+            return add(publication, stored, bytes, DONE, () -> kept.hold(stored, receive));
         } catch (Refusal refusal) {
             return await(publication, CompletableFuture.failedFuture(refusal));
         }
@@ -126,7 +130,7 @@ public final class SessionPublisher {
 
     /** Later messages do not overtake one that needs no step: it is refused, or a duplicate whose first copy may still wait. */
     public CompletableFuture<Void> await(Publication publication, CompletableFuture<Void> result) {
-        return queue.add(publication.message().subject(), publication.qos(), 0, DONE, ticket -> result);
+        return queue.add(publication.message().subject(), publication.qos(), 0, DONE, () -> result);
     }
 
     private int admit(Subject subject, LogRecord stored) {
@@ -141,7 +145,7 @@ public final class SessionPublisher {
             LogRecord stored,
             int bytes,
             CompletableFuture<?> ready,
-            Function<Ticket, CompletableFuture<Void>> step) {
+            Supplier<CompletableFuture<Void>> step) {
         Subject subject = publication.message().subject();
         if (!publication.retain()) {
             return queue.add(subject, publication.qos(), bytes, ready, step);

@@ -3,7 +3,6 @@ package io.holdfast.protocols.mqtt.session.store;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.internal.v1.AwaitedMessage;
-import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.SessionAnswer;
 import io.holdfast.internal.v1.SessionClose;
@@ -14,7 +13,6 @@ import io.holdfast.internal.v1.SessionRow;
 import io.holdfast.internal.v1.SessionSave;
 import io.holdfast.internal.v1.StoredSubscriptions;
 import io.holdfast.internal.v1.WaitingWill;
-import io.holdfast.node.log.ConnectionFence;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.mqtt.session.client.DisconnectReason;
 import io.holdfast.protocols.mqtt.session.client.Publication;
@@ -47,7 +45,6 @@ public final class OwnedSession {
     private final ShardLink link;
     private final String clientId;
     private final long epoch;
-    private final ConnectionEpoch connection;
     private final boolean isResumed;
     private final boolean isPersistent;
     private final SessionRow row;
@@ -62,6 +59,7 @@ public final class OwnedSession {
     private final AtomicBoolean isEnded = new AtomicBoolean();
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile boolean isHandedOver;
     private volatile CompletableFuture<Void> lastReceipt = DONE;
     private volatile CompletableFuture<Boolean> lastRelease = CompletableFuture.completedFuture(false);
 
@@ -78,10 +76,6 @@ public final class OwnedSession {
         this.onLost = onLost;
         clientId = claim.getClientId();
         epoch = answer.getEpoch();
-        connection = ConnectionEpoch.newBuilder()
-                .setClient(ConnectionFence.client(clientId))
-                .setEpoch(epoch)
-                .build();
         earlierWills = wills.stream()
                 .filter(will -> will.getClientId().equals(claim.getClientId()))
                 .toList();
@@ -100,9 +94,9 @@ public final class OwnedSession {
         return epoch;
     }
 
-    /** For the {@link ConnectionFence}. */
-    public ConnectionEpoch connection() {
-        return link.find(epoch) == null ? connection.toBuilder().setLost(true).build() : connection;
+    /** Whether the session was taken from this node without notice. After a handover, the accepted messages are still stored if they come first. */
+    public boolean isLost() {
+        return !isHandedOver && link.find(epoch) == null;
     }
 
     /** Whether an earlier connection has begun the session. */
@@ -257,6 +251,12 @@ public final class OwnedSession {
             lastReceipt.thenCompose(ok -> link.submit(close)).whenComplete((answer, failure) -> closed.complete(null));
         }
         return closed;
+    }
+
+    /** Ends the connection, because a newer one asks for the session. */
+    void handOver() {
+        isHandedOver = true;
+        end(DisconnectReason.TAKEN_OVER, TAKEN_OVER);
     }
 
     /** Ends the connection, which then closes the session. */

@@ -164,7 +164,7 @@ final class SessionClaims {
         if (request.getDeleted()) {
             session.end(DisconnectReason.DELETED, "an operator has deleted the session");
         } else {
-            session.end(DisconnectReason.TAKEN_OVER, OwnedSession.TAKEN_OVER);
+            session.handOver();
         }
         return session.closed().thenApply(ok -> EndConnectionResponse.getDefaultInstance());
     }

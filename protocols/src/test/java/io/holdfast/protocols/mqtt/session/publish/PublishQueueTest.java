@@ -3,9 +3,6 @@ package io.holdfast.protocols.mqtt.session.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.internal.v1.ConnectionEpoch;
-import io.holdfast.node.log.producer.PublisherOrder;
-import io.holdfast.protocols.mqtt.session.client.FinalRefusals;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
@@ -24,10 +21,7 @@ class PublishQueueTest {
     private final CompletableFuture<Void> will = new CompletableFuture<>();
     private final CompletableFuture<Void> delivered = new CompletableFuture<>();
     private final SubjectOrder subjectOrder = new SubjectOrder(Map.of(OF_WILL, () -> will), () -> delivered);
-    private PublishQueue queue = new PublishQueue(
-            Runnable::run,
-            subjectOrder,
-            new PublisherOrder(ConnectionEpoch::getDefaultInstance, why -> !FinalRefusals.isFinal(why)));
+    private PublishQueue queue = new PublishQueue(Runnable::run, subjectOrder, false);
     private final List<String> taken = new ArrayList<>();
 
     @Test
@@ -81,8 +75,7 @@ class PublishQueueTest {
 
     @Test
     void shouldStopAfterAnyRefusalOfWhichTheClientCannotLearn() {
-        queue = new PublishQueue(
-                Runnable::run, subjectOrder, new PublisherOrder(ConnectionEpoch::getDefaultInstance, why -> true));
+        queue = new PublishQueue(Runnable::run, subjectOrder, true);
 
         addRepeatable("1", CompletableFuture.failedFuture(Refusal.of(ErrorReason.ERROR_REASON_TOPIC_FULL, "full")));
 
@@ -93,7 +86,7 @@ class PublishQueueTest {
     @Test
     void shouldHoldOnlyTheSubjectOfAnEarlierWill() {
         assertThat(List.of(queue.tryPass(A), queue.tryPass(OF_WILL))).containsExactly(true, false);
-        CompletableFuture<Void> online = queue.add(OF_WILL, Qos.AT_LEAST_ONCE, 1, DONE, ticket -> DONE);
+        CompletableFuture<Void> online = queue.add(OF_WILL, Qos.AT_LEAST_ONCE, 1, DONE, () -> DONE);
         assertThat(online).isNotDone();
 
         will.complete(null);
@@ -113,10 +106,10 @@ class PublishQueueTest {
     }
 
     private CompletableFuture<Void> addRepeatable(String name, CompletableFuture<Void> ready) {
-        return queue.add(A, Qos.AT_LEAST_ONCE, 1, ready, ticket -> DONE.thenRun(() -> taken.add(name)));
+        return queue.add(A, Qos.AT_LEAST_ONCE, 1, ready, () -> DONE.thenRun(() -> taken.add(name)));
     }
 
     private CompletableFuture<Void> add(String name, int bytes, CompletableFuture<Void> ready) {
-        return queue.add(A, Qos.AT_MOST_ONCE, bytes, ready, ticket -> DONE.thenRun(() -> taken.add(name)));
+        return queue.add(A, Qos.AT_MOST_ONCE, bytes, ready, () -> DONE.thenRun(() -> taken.add(name)));
     }
 }
