@@ -92,6 +92,30 @@ class JetStreamIT {
     }
 
     @Test
+    void shouldEndThePullsOfALostConnectionWhenItsClientSubscribesAtAnotherNode() throws Exception {
+        user(site, 1, "moved").create("").consumer("c", "");
+        String connect = "CONNECT {\"verbose\":false,\"headers\":true}\r\n";
+        String subscribe = "SUB _INBOX.moved.* 7\r\n";
+        String body = "{\"batch\":5,\"expires\":600000000000,\"idle_heartbeat\":100000000}";
+        String pull = "PUB $JS.API.CONSUMER.MSG.NEXT.moved.c _INBOX.moved.1 " + body.length() + "\r\n" + body + "\r\n";
+        try (NatsWire lost = new NatsWire(site.cluster().natsAddress(1));
+                NatsWire next = new NatsWire(site.cluster().natsAddress(2))) {
+            lost.exchange(connect + subscribe + pull + pull);
+            next.exchange(connect);
+
+            await(
+                    "one status for both pulls",
+                    PATIENCE,
+                    () -> assertDoesNotThrow(() -> next.exchange(subscribe + "UNSUB 7\r\n"))
+                            .toString()
+                            .contains("408 Request Timeout|Nats-Pending-Messages: 10|"));
+
+            assertThat(next.exchange("SUB _INBOX.> 7\r\nSUB _INBOX.moved.* 8\r\n"))
+                    .noneMatch(frame -> frame.startsWith("HMSG"));
+        }
+    }
+
+    @Test
     void shouldShowWhoHoldsAMessageAndTakeItsAcknowledgementAtAnyNode() throws Exception {
         JetStreamUser user = user(site, 2, "held").create("");
         user.consumer("packer", "ack_wait:600000000000");

@@ -19,12 +19,14 @@ public class GatewayContext {
     private final GatewayOperations operations;
     private final Catalog catalog;
     private final Router router;
+    private final ReconnectAnswers reconnectAnswers;
 
     public GatewayContext(NodeContext node, GatewayOperations operations, Router router) {
         this.node = node;
         this.operations = operations;
         this.catalog = new Catalog(node);
         this.router = router;
+        this.reconnectAnswers = new ReconnectAnswers(node);
     }
 
     /** For a protocol that adds calls of its own. */
@@ -33,6 +35,7 @@ public class GatewayContext {
         this.operations = common.operations;
         this.catalog = common.catalog;
         this.router = common.router;
+        this.reconnectAnswers = common.reconnectAnswers;
     }
 
     /** The calls of the API. */
@@ -48,6 +51,10 @@ public class GatewayContext {
     /** Publishes to subjects, and subscribes to them. */
     public Router subjects() {
         return router;
+    }
+
+    public ReconnectAnswers reconnectAnswers() {
+        return reconnectAnswers;
     }
 
     /** Converts one large request or response at a time. */

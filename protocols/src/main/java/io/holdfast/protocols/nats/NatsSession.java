@@ -8,6 +8,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.OutgoingBytes;
+import io.holdfast.node.gateway.ReconnectAnswers;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.live.LiveReceiver;
 import io.holdfast.node.subject.live.SubscriberBacklog;
@@ -36,6 +37,7 @@ final class NatsSession {
     private final ClientOptions options;
     private final RouterSession router;
     private final JetStream shared;
+    private final ReconnectAnswers reconnects;
     private final RecentRequests requests = new RecentRequests();
     private final Map<String, Subscription> bySid = new HashMap<>();
     /** A report of {@link #notStored} is among the many answers that wait for the client. */
@@ -53,6 +55,7 @@ final class NatsSession {
         this.connection = connection;
         this.output = connection.output();
         this.options = options;
+        this.reconnects = shared.reconnectAnswers();
         this.router = subjects.open(connection::context, this::notStored);
     }
 
@@ -122,6 +125,9 @@ final class NatsSession {
                     subscription,
                     why -> connection.execute(() -> revoked(subscription, filter, group, why)));
             bySid.put(sid, subscription);
+            reconnects
+                    .take(connection.context().principal(), subscription.name())
+                    .ifPresent(frame -> output.answer(frame.toByteArray()));
             if (inboxes != null) {
                 inboxes.add(subscription);
             }
@@ -160,6 +166,7 @@ final class NatsSession {
         subscription.limitTo(0);
         if (inboxes != null) {
             inboxes.remove(subscription);
+            reconnects.withdraw(connection.context().principal(), subscription.name());
         }
         if (bySid.remove(subscription.sid, subscription) && subscription.routed != null) {
             subscription.routed.close();
@@ -264,6 +271,19 @@ final class NatsSession {
                 }
                 return true;
             }
+        }
+
+        @Override
+        public void sendAfterReconnect(MessageFrame frame) {
+            reconnects.leave(
+                    connection.context().principal(),
+                    name(),
+                    UnsafeByteOperations.unsafeWrap(Bytes.concat(frame.head(), sidBytes, frame.tail())));
+        }
+
+        /** Clients keep the ids of their subscriptions when they reconnect. */
+        String name() {
+            return "SUB " + filter + " " + sid;
         }
 
         @Override

@@ -35,6 +35,8 @@ final class SubscribedInboxes implements ClientInboxes {
 
         /** Returns false if the subscription has ended. */
         boolean send(MessageFrame frame, boolean isAnswer);
+
+        void sendAfterReconnect(MessageFrame frame);
     }
 
     SubscribedInboxes(HeaderSupport headers, BiConsumer<Refusal, String> refusals) {
@@ -86,6 +88,11 @@ final class SubscribedInboxes implements ClientInboxes {
     @Override
     public boolean deliver(Subject inbox, LiveMessage message) {
         return send(inbox, message, false);
+    }
+
+    @Override
+    public void answerAfterReconnect(LiveMessage message) {
+        matches(message.subject()).forEach(inbox -> inbox.sendAfterReconnect(MessageFrame.of(message, headers)));
     }
 
     /** Subscriptions in queue groups take turns. */

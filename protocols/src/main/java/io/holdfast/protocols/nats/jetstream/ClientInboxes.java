@@ -18,6 +18,9 @@ public interface ClientInboxes {
     /** The same for a message of any size, whose memory the caller counts. It can have another subject than the inbox. */
     boolean deliver(Subject inbox, LiveMessage message);
 
+    /** The client gets this message only if it soon renews its subscription in another connection, to any node. */
+    void answerAfterReconnect(LiveMessage message);
+
     /** Reports a request that has no error of its own. */
     void refuse(String subject, Refusal why);
 }

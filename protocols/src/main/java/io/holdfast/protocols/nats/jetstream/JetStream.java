@@ -7,6 +7,7 @@ import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayReader;
 import io.holdfast.node.gateway.GatewayReaders;
+import io.holdfast.node.gateway.ReconnectAnswers;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.DeclaredNames;
@@ -89,6 +90,10 @@ public final class JetStream implements AutoCloseable {
     @Override
     public void close() {
         advisories.close();
+    }
+
+    public ReconnectAnswers reconnectAnswers() {
+        return gateway.reconnectAnswers();
     }
 
     <Q, R> CompletableFuture<R> call(RequestContext context, MethodDescriptor<Q, R> method, Q request) {

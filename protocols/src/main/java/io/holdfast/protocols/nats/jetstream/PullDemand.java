@@ -3,6 +3,7 @@ package io.holdfast.protocols.nats.jetstream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.NodeConfig.Limits;
@@ -15,6 +16,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The pulls of one connection that wait for a consumer. They take turns. */
@@ -95,6 +97,7 @@ final class PullDemand implements Demand {
             if (refusal == null) {
                 socket.takeMemory(PULL_BYTES);
                 pulls.add(pull);
+                expireAfterReconnect(pull);
                 return pull.waitNanos(nowNanos) < takeEndNanos - nowNanos;
             }
         } catch (ApiError e) {
@@ -104,6 +107,21 @@ final class PullDemand implements Demand {
         }
         inboxes.answer(Replies.status(inbox, refusal));
         return false;
+    }
+
+    /**
+     * Pulls end with their connection. A client that relies on heartbeats would notice that only after it has missed several. It counts
+     * what is pending over all its pulls, so one status ends them all.
+     */
+    private void expireAfterReconnect(Pull pull) {
+        if (pull.heartbeatNanos > 0) {
+            inboxes.answerAfterReconnect(
+                    ending(pull.inbox, TIMEOUT, pending(one -> one.messages), pending(one -> one.bytes)));
+        }
+    }
+
+    private long pending(ToLongFunction<Pull> amount) {
+        return pulls.stream().mapToLong(amount).reduce(0, LongMath::saturatedAdd);
     }
 
     private @Nullable String exceeded(ConsumerDeclaration consumer, Pull pull) {
@@ -180,6 +198,7 @@ final class PullDemand implements Demand {
                 if (nowNanos - pull.activeNanos >= pull.heartbeatNanos) {
                     pull.activeNanos = nowNanos;
                     inboxes.answer(Replies.status(pull.inbox, PushDemand.HEARTBEAT, heartbeat));
+                    expireAfterReconnect(pull);
                 }
                 next = Math.min(next, pull.activeNanos + pull.heartbeatNanos - nowNanos);
             }
@@ -200,12 +219,16 @@ final class PullDemand implements Demand {
     private void finish(Pull pull, @Nullable String status) {
         socket.releaseMemory(PULL_BYTES);
         if (status != null) {
-            inboxes.answer(Replies.status(
-                    pull.inbox,
-                    status,
-                    Replies.header("Nats-Pending-Messages", pull.messages),
-                    Replies.header("Nats-Pending-Bytes", pull.bytes)));
+            inboxes.answer(ending(pull.inbox, status, pull.messages, pull.bytes));
         }
+    }
+
+    private static LiveMessage ending(Subject inbox, String status, long messages, long bytes) {
+        return Replies.status(
+                inbox,
+                status,
+                Replies.header("Nats-Pending-Messages", messages),
+                Replies.header("Nats-Pending-Bytes", bytes));
     }
 
     int waiting() {
