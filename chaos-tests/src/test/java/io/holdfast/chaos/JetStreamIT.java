@@ -133,21 +133,24 @@ class JetStreamIT {
 
     @Test
     void shouldShareABurstAmongTheWorkersOfAllNodes() throws Exception {
-        JetStreamUser user = user(site, 1, "burst").create("");
-        user.consumer("c", "ack_wait:600000000000");
-        List<Subscription> workers = new ArrayList<>();
-        for (int node = 1; node <= 3; node++) {
-            workers.add(user(site, node, "burst").pull("c", "100000"));
-        }
+        AtomicInteger streams = new AtomicInteger();
 
-        // A worker loses its turn if the machine delays it, so one burst proves nothing.
+        // A worker loses its turn if the machine delays it, so one uneven burst proves nothing.
         await(
                 "an even burst",
                 PATIENCE,
-                () -> assertDoesNotThrow(() -> burst(user, workers)).equals(List.of(10L, 10L, 10L)));
+                () -> assertDoesNotThrow(() -> burst("burst" + streams.incrementAndGet()))
+                        .equals(List.of(10L, 10L, 10L)));
     }
 
-    private static List<Long> burst(JetStreamUser user, List<Subscription> workers) throws Exception {
+    /** A new stream hibernates until its first message. */
+    private List<Long> burst(String stream) throws Exception {
+        JetStreamUser user = user(site, 1, stream).create("");
+        user.consumer("c", "ack_wait:600000000000");
+        List<Subscription> workers = new ArrayList<>();
+        for (int node = 1; node <= 3; node++) {
+            workers.add(user(site, node, stream).pull("c", "100"));
+        }
         await("the workers", PATIENCE, () -> user.info("c", "num_waiting") == workers.size());
         user.publish("a".repeat(30));
         await(
@@ -159,11 +162,7 @@ class JetStreamIT {
                         == 30);
         List<Long> counts =
                 workers.stream().map(Subscription::getPendingMessageCount).toList();
-        for (Subscription worker : workers) {
-            while (worker.getPendingMessageCount() > 0) {
-                NatsClients.next(worker).ack();
-            }
-        }
+        user.call("STREAM.DELETE.@", "");
         return counts;
     }
 

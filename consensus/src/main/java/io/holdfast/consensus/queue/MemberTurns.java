@@ -16,6 +16,9 @@ final class MemberTurns {
     /** After this time, the share of an absent member goes to the others. */
     static final long ABSENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** The same for a member that was woken, or has just got records. It is almost sure to ask again. */
+    static final long EXPECTED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Timer timer;
     private final Runnable wake;
 
@@ -28,12 +31,17 @@ final class MemberTurns {
         private final String name;
         private int room = 1;
         private int share;
-        private int waits;
+        private int requests;
+        private boolean isExpected;
         private boolean hasWaited;
         private long seenNanos;
 
         Member(String name) {
             this.name = name;
+        }
+
+        boolean isGone(long nowNanos) {
+            return requests == 0 && nowNanos - seenNanos >= (isExpected ? EXPECTED_NANOS : ABSENCE_NANOS);
         }
     }
 
@@ -43,24 +51,35 @@ final class MemberTurns {
         this.wake = wake;
     }
 
-    /** Notes how many records a member wants. */
-    synchronized void asks(String name, int recordsMax) {
+    /** Notes how many records a member wants, and that it is here until the future completes. */
+    synchronized void asks(String name, int recordsMax, CompletableFuture<?> answer) {
         Member member = seen(name);
         member.room = recordsMax;
         member.share = Math.min(member.share, recordsMax);
+        begin(member, answer);
     }
 
     /** Notes that a member waits until the future completes. */
     synchronized void waits(String name, CompletableFuture<?> wait) {
         Member member = seen(name);
-        member.waits++;
+        member.room = Math.max(1, member.room);
         member.hasWaited = true;
-        wait.whenComplete((ok, failure) -> ended(member, failure == null));
+        begin(member, wait);
     }
 
-    private synchronized void ended(Member member, boolean comesBack) {
+    private void begin(Member member, CompletableFuture<?> request) {
+        member.requests++;
+        member.isExpected = false;
+        request.whenComplete((ok, failure) -> ended(member, failure != null));
+    }
+
+    /** A member that has got all that it wanted leaves the line. */
+    private synchronized void ended(Member member, boolean hasFailed) {
         member.seenNanos = timer.nanoTime();
-        if (--member.waits == 0 && !comesBack) {
+        member.isExpected |= member.share > 0;
+        if (--member.requests > 0) {
+            member.room = Math.max(1, member.room);
+        } else if (hasFailed || member.room == 0) {
             members.remove(member.name, member);
         }
     }
@@ -68,19 +87,19 @@ final class MemberTurns {
     private Member seen(String name) {
         Member member = members.computeIfAbsent(name, Member::new);
         member.seenNanos = timer.nanoTime();
+        members.values().removeIf(one -> one.isGone(member.seenNanos));
         return member;
     }
 
     /** How many of the ready records are for a member. */
     synchronized int share(String name, long ready) {
         Member asking = seen(name);
-        members.values().removeIf(one -> one.waits == 0 && asking.seenNanos - one.seenNanos >= ABSENCE_NANOS);
         Deque<Member> line = new ArrayDeque<>();
         long left = ready;
         for (Member member : members.values()) {
             member.share = (int) Math.min(member.share, left);
             left -= member.share;
-            if (member.share < member.room && (member.hasWaited || member == asking)) {
+            if (member.share < member.room && (member.hasWaited || member.requests > 0 || member == asking)) {
                 line.add(member);
             }
         }
@@ -106,14 +125,10 @@ final class MemberTurns {
         wake.run();
     }
 
-    /** A member that has got all that it wanted leaves the line. */
     synchronized void served(String name, int records) {
         Member member = seen(name);
         member.share = 0;
-        if (records < member.room) {
-            member.room -= records;
-        } else if (member.waits == 0) {
-            members.remove(name);
-        }
+        member.room = Math.max(0, member.room - records);
+        member.isExpected = records > 0;
     }
 }

@@ -144,7 +144,6 @@ public final class QueueCoordinator {
                 new QueueRequest.Acquire(groupId, member, terms, early, new CompletableFuture<>());
         QueuePolicy policy = policies.of(groupId);
         dispatcher.seen(groupId, policy, member, terms.selection());
-        dispatcher.turns(groupId, policy, terms.selection()).ifPresent(line -> line.asks(member, terms.recordsMax()));
         if (terms.credit() == null || policy == null || policy.isExclusive()) { // even an empty answer takes its turn
             return select(acquire);
         }
@@ -206,9 +205,7 @@ public final class QueueCoordinator {
         boolean wasAwaited = credit.awaitsAppends();
         ReadyWaiters.Waiter waiter = new ReadyWaiters.Waiter(groupId, member, terms);
         credit.waits(waiter);
-        dispatcher
-                .turns(groupId, policies.of(groupId), terms.selection())
-                .ifPresent(line -> line.waits(member, waiter.ready));
+        turns(groupId, terms).ifPresent(line -> line.waits(member, waiter.ready));
         CompletableFuture<List<LeasedRecord>> ready = waiters.add(waiter);
         demand.waits(groupId, member, ready);
         if (!wasAwaited
@@ -218,6 +215,10 @@ public final class QueueCoordinator {
             executor.execute(partition.entries()::proposeAppends);
         }
         return ready;
+    }
+
+    Optional<MemberTurns> turns(long groupId, AcquireTerms terms) {
+        return dispatcher.turns(groupId, policies.of(groupId), terms.selection());
     }
 
     /** Writes an operation with the next appends, if the group's records arrive steadily. */

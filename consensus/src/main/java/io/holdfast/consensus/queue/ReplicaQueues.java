@@ -1,6 +1,7 @@
 package io.holdfast.consensus.queue;
 
 import com.google.common.primitives.Longs;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.EntryProposer;
@@ -24,6 +25,7 @@ import io.holdfast.internal.v1.QueueSeal;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.subject.SubjectFilter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -86,11 +88,24 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     /** See {@link QueueCoordinator#acquire}. Activates a hibernated partition only if it may have records to lease. */
     public CompletableFuture<List<LeasedRecord>> acquire(
             long groupId, String member, AcquireTerms terms, boolean early) {
+        Optional<MemberTurns> turns = coordinator.turns(groupId, terms);
+        if (turns.isEmpty()) {
+            return acquireWhenActive(groupId, member, terms, early);
+        }
+        // The member keeps its turn while the partition is activated.
+        CompletableFuture<List<LeasedRecord>> answer = new CompletableFuture<>();
+        turns.get().asks(member, terms.recordsMax(), answer);
+        return FutureFailures.caught(() -> acquireWhenActive(groupId, member, terms, early))
+                .whenComplete((leased, failure) -> FutureFailures.completeOrFail(answer, leased, failure));
+    }
+
+    private CompletableFuture<List<LeasedRecord>> acquireWhenActive(
+            long groupId, String member, AcquireTerms terms, boolean early) {
         if (!replica().isOpen() && !replica().isHibernated() && closingUntilNanos - timer.nanoTime() > 0) {
             // Hibernation ends the waits of members, which ask again at once. That must not activate the partition.
             CompletableFuture<Void> later = new CompletableFuture<>();
             timer.schedule(() -> later.complete(null), CLOSING_CHECK_NANOS);
-            return later.thenComposeAsync(ok -> acquire(groupId, member, terms, early), executor);
+            return later.thenComposeAsync(ok -> acquireWhenActive(groupId, member, terms, early), executor);
         }
         CompletableFuture<Boolean> nothing = replica().isHibernated() && isHibernatedAndSettled(groupId)
                 ? replica().barrier().thenApply(ok -> replica().isHibernated() && isHibernatedAndSettled(groupId))
@@ -110,6 +125,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
         }
         CompletableFuture<List<LeasedRecord>> ready = new CompletableFuture<>();
         coordinator.demand().waits(groupId, member, ready);
+        coordinator.turns(groupId, terms).ifPresent(line -> line.waits(member, ready));
         coordinator.kept().attends(new NonExpiringLeases.Holder(groupId, member), terms.selection());
         // Completes on the executor, because the thread that writes to the log must not run the member's next steps.
         Runnable stop = replica()

@@ -10,13 +10,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MemberTurnsTest {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
     private final ManualTimer timer = new ManualTimer();
     private final AtomicInteger wakes = new AtomicInteger();
     private final MemberTurns turns = new MemberTurns(timer, wakes::incrementAndGet);
 
     private CompletableFuture<Void> await(String member, int room) {
         CompletableFuture<Void> wait = new CompletableFuture<>();
-        turns.asks(member, room);
+        turns.asks(member, room, DONE);
         turns.waits(member, wait);
         return wait;
     }
@@ -58,10 +60,24 @@ class MemberTurnsTest {
     }
 
     @Test
+    void shouldKeepTheShareOfAWokenMemberWhileTheLeaderIsSlow() {
+        CompletableFuture<Void> woken = await("a", 100);
+        await("b", 100);
+        turns.share("a", 40);
+        woken.complete(null);
+
+        timer.advance(MemberTurns.EXPECTED_NANOS - 1);
+        assertThat(turns.share("b", 40)).isEqualTo(20);
+        turns.asks("a", 100, new CompletableFuture<>());
+        timer.advance(MemberTurns.EXPECTED_NANOS);
+        assertThat(turns.share("b", 40)).isEqualTo(20);
+    }
+
+    @Test
     void shouldKeepNothingForMembersThatDoNotWait() {
         await("a", 100).cancel(false);
-        turns.asks("b", 100);
-        turns.asks("c", 100);
+        turns.asks("b", 100, DONE);
+        turns.asks("c", 100, DONE);
 
         assertThat(turns.share("c", 40)).isEqualTo(40);
     }
