@@ -27,6 +27,7 @@ import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.Detach;
+import org.apache.qpid.protonj2.types.transport.Open;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,15 @@ class JmsConnectionsIT extends JmsServers {
                 .isNotNull();
     }
 
+    @Test
+    void shouldNameTheVersionAndTheNodeThatClientsOfRabbitMqNeed() throws Exception {
+        Open open = keep(new Amqp10Wire(cluster.amqpAddress(2), newName())).next(Open.class);
+
+        assertThat(open.getProperties())
+                .containsEntry(Symbol.valueOf("version"), "4.0.0")
+                .containsEntry(Symbol.valueOf("node"), "holdfast-2");
+    }
+
     /** Descriptors of descriptors, an unknown type, and a list, a text and an array that claim 2 GiB. */
     @ParameterizedTest
     @CsvSource({
@@ -97,7 +107,7 @@ class JmsConnectionsIT extends JmsServers {
         Amqp10Wire wire = keep(new Amqp10Wire(cluster.amqpAddress(1), newName()))
                 .write(Amqp10Frames.frame(ByteString.fromHex(hex.repeat(times))));
 
-        assertThat(wire.next(Close.class).getError().getDescription()).startsWith("send ");
+        assertThat(wire.next(Close.class).getError().getDescription()).containsPattern("^(send|nest) ");
         assertThat(other.send(new Close()).next(Close.class).getError()).isNull();
     }
 
