@@ -1,8 +1,8 @@
 package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.FutureFailures;
-import io.holdfast.internal.v1.EndConnectionRequest;
-import io.holdfast.internal.v1.EndConnectionResponse;
+import io.holdfast.internal.v1.EndEarlierRequest;
+import io.holdfast.internal.v1.EndEarlierResponse;
 import io.holdfast.internal.v1.TakeoverServiceGrpc;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
@@ -19,10 +19,10 @@ import java.util.function.Supplier;
 public final class Takeovers {
     private static final Duration NODE_WAIT = Duration.ofSeconds(15);
 
-    private static final EndConnectionResponse ENDED = EndConnectionResponse.getDefaultInstance();
+    private static final EndEarlierResponse ENDED = EndEarlierResponse.getDefaultInstance();
 
     private final NodeContext node;
-    private final Map<EndConnectionRequest, Supplier<CompletableFuture<?>>> open = new ConcurrentHashMap<>();
+    private final Map<EndEarlierRequest, Supplier<CompletableFuture<?>>> open = new ConcurrentHashMap<>();
 
     public Takeovers(NodeContext node) {
         this.node = node;
@@ -30,21 +30,21 @@ public final class Takeovers {
 
     public ApiService service() {
         return ApiService.of(TakeoverServiceGrpc.getServiceDescriptor())
-                .unary(TakeoverServiceGrpc.getEndConnectionMethod(), (context, request) -> endHere(request))
+                .unary(TakeoverServiceGrpc.getEndEarlierMethod(), (context, request) -> endHere(request))
                 .build();
     }
 
     /** @param end closes the connection, and completes when it has given back all that it holds */
     public void register(
             CommandConnection connection, String namespace, String id, Supplier<CompletableFuture<?>> end) {
-        EndConnectionRequest key = key(connection, namespace, id);
+        EndEarlierRequest key = key(connection, namespace, id);
         open.put(key, end);
         connection.socket().closed().thenRun(() -> open.remove(key, end));
     }
 
     /** Completes when the nodes that answer have ended the connections with this id. It never fails. */
     public CompletableFuture<Void> endEarlier(CommandConnection connection, String namespace, String id) {
-        EndConnectionRequest key = key(connection, namespace, id);
+        EndEarlierRequest key = key(connection, namespace, id);
         return CompletableFuture.allOf(node.state().image().nodes().keySet().stream()
                         .filter(other -> !node.state().isDown(other))
                         .map(other -> FutureFailures.caught(() -> endOn(other, key)))
@@ -52,15 +52,15 @@ public final class Takeovers {
                 .exceptionally(endsByItsTimeout -> null);
     }
 
-    private static EndConnectionRequest key(CommandConnection connection, String namespace, String id) {
-        return EndConnectionRequest.newBuilder()
+    private static EndEarlierRequest key(CommandConnection connection, String namespace, String id) {
+        return EndEarlierRequest.newBuilder()
                 .setUser(connection.context().principal().toString())
                 .setNamespace(namespace)
                 .setId(id)
                 .build();
     }
 
-    private CompletableFuture<EndConnectionResponse> endOn(int nodeId, EndConnectionRequest key) {
+    private CompletableFuture<EndEarlierResponse> endOn(int nodeId, EndEarlierRequest key) {
         return node.forwarder()
                 .runOn(
                         node.ownRequest(),
@@ -68,10 +68,10 @@ public final class Takeovers {
                         () -> endHere(key),
                         other -> TakeoverServiceGrpc.newFutureStub(other)
                                 .withDeadlineAfter(NODE_WAIT)
-                                .endConnection(key));
+                                .endEarlier(key));
     }
 
-    private CompletableFuture<EndConnectionResponse> endHere(EndConnectionRequest key) {
+    private CompletableFuture<EndEarlierResponse> endHere(EndEarlierRequest key) {
         Supplier<CompletableFuture<?>> end = open.remove(key);
         return end == null
                 ? CompletableFuture.completedFuture(ENDED)
