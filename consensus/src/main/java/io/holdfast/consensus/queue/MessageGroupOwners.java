@@ -17,7 +17,10 @@ public final class MessageGroupOwners<C> {
     /** As in ActiveMQ. The group that has had no delivery for longest loses its owner first. */
     static final int GROUPS_MAX = 1_024;
 
-    /** @param key see {@link StickyKeys} */
+    /** The key of a message without a group. */
+    public static final int NO_GROUP = StickyKeys.NONE;
+
+    /** @param key see {@link #keyOf} */
     public record Group(String selector, int key) {}
 
     private record Owner<C>(C consumer, long firstMessage) {}
@@ -29,6 +32,11 @@ public final class MessageGroupOwners<C> {
     /** @param freed learns of each group that loses its owner */
     public MessageGroupOwners(Consumer<Group> freed) {
         this.freed = freed;
+    }
+
+    /** @param name the value of the header JMSXGroupID */
+    public static int keyOf(byte @Nullable [] name) {
+        return StickyKeys.hash(name);
     }
 
     public @Nullable C of(Group group) {

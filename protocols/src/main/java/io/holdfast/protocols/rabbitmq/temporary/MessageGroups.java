@@ -2,7 +2,6 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import io.holdfast.consensus.queue.MessageGroupOwners;
 import io.holdfast.consensus.queue.MessageGroupOwners.Group;
-import io.holdfast.consensus.queue.StickyKeys;
 import io.holdfast.node.message.MessageSelector;
 import io.holdfast.record.HeaderNames;
 import java.util.HashMap;
@@ -30,7 +29,7 @@ final class MessageGroups<C> {
     }
 
     boolean mayGet(C consumer, MessageSelector selector, int key) {
-        if (key == StickyKeys.NONE) {
+        if (key == MessageGroupOwners.NO_GROUP) {
             return true;
         }
         Group group = new Group(selector.text(), key);
@@ -49,7 +48,7 @@ final class MessageGroups<C> {
 
     void given(C consumer, MessageSelector selector, QueuedMessage entry) {
         int key = entry.key;
-        if (key != StickyKeys.NONE) {
+        if (key != MessageGroupOwners.NO_GROUP) {
             owners.given(
                     new Group(selector.text(), key),
                     consumer,

@@ -3,7 +3,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.holdfast.consensus.queue.StickyKeys;
+import io.holdfast.consensus.queue.MessageGroupOwners;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.TypedValues;
@@ -35,7 +35,7 @@ final class QueuedMessage {
 
     final int priority;
 
-    /** Of its message group: see {@link StickyKeys}. */
+    /** Of its message group: see {@link MessageGroupOwners}. */
     final int key;
     /** Its place among the messages of the same priority, or of the same time. */
     long number;
@@ -51,7 +51,7 @@ final class QueuedMessage {
         this.message = message;
         this.priority = priority;
         bytes = bytesOf(message);
-        key = StickyKeys.hash(header(message, HeaderNames.MESSAGE_GROUP));
+        key = MessageGroupOwners.keyOf(header(message, HeaderNames.MESSAGE_GROUP));
         content = mayShare ? message : this;
     }
 
