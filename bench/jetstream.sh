@@ -19,20 +19,8 @@
 systems=${SYSTEMS:-nats holdfast shared}
 nats_pids='' all_pids='' clusters='' started=''
 
-start_nats() {
-  rm -rf "$work/jetstream"
-  for i in 1 2 3; do
-    nats-server --addr 127.0.0.1 --port "2122$i" --name "n$i" --jetstream --store_dir "$work/jetstream/$i" --cluster_name bench \
-      --cluster "nats://127.0.0.1:2132$i" --routes nats://127.0.0.1:21321,nats://127.0.0.1:21322 > "$work/nats-$i.log" 2>&1 &
-    nats_pids=${nats_pids:+$nats_pids,}$!
-  done
-  pids=$nats_pids
-  servers=nats://127.0.0.1:21221,nats://127.0.0.1:21222,nats://127.0.0.1:21223
-  sleep 5
-}
-
 stop() {
-  [ -z "$nats_pids" ] || echo "$nats_pids" | tr , '\n' | xargs kill || true
+  stop_jetstream
   for folder in $started; do down_nodes "$folder"; done
 }
 
@@ -43,7 +31,7 @@ trap 'exit 1' INT TERM
 nodes=${NODES:-3}
 for system in $systems; do
   case $system in
-    nats) start_nats ;;
+    nats) start_jetstream ;;
     holdfast) export HOLDFAST_PARTITIONS_ENGINE=ratis && start_gateway nats:// 4222 ;;
     shared) export HOLDFAST_PARTITIONS_ENGINE=shared && start_gateway nats:// 4222 shared 21500 ;;
     *) echo "there is no system $system: choose from nats, holdfast and shared" >&2; exit 2 ;;

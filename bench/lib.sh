@@ -197,7 +197,28 @@ start_gateway() {
   up_optimized --dir "$work/${3:-holdfast}" --port "${4:-21400}" --nodes "$nodes" > "$work/up.log" 2>&1 ||
     { cat "$work/up.log" >&2; exit 1; }
   pids=$(sed -n 's/.*process \([0-9]*\),.*/\1/p' "$work/up.log" | paste -sd, -)
-  servers=$(for i in $(seq "$nodes"); do echo "${1}127.0.0.1:$(($2 + ${4:-21400} - 7410 + 10 * i))"; done | paste -sd, -)
+  servers=$(addresses "$1" "$2" "${4:-21400}")
+}
+
+# addresses PREFIX USUAL_PORT PORT
+addresses() { for i in $(seq "$nodes"); do echo "${1}127.0.0.1:$(($2 + $3 - 7410 + 10 * i))"; done | paste -sd, -; }
+
+# Starts three nodes of nats-server with JetStream. Sets pids, nats_pids and servers.
+start_jetstream() {
+  rm -rf "$work/jetstream"
+  for i in 1 2 3; do
+    nats-server --addr 127.0.0.1 --port "2122$i" --name "n$i" --jetstream --store_dir "$work/jetstream/$i" --cluster_name bench \
+      --cluster "nats://127.0.0.1:2132$i" --routes nats://127.0.0.1:21321,nats://127.0.0.1:21322 > "$work/nats-$i.log" 2>&1 &
+    nats_pids=${nats_pids:+$nats_pids,}$!
+  done
+  pids=$nats_pids
+  servers=nats://127.0.0.1:21221,nats://127.0.0.1:21222,nats://127.0.0.1:21223
+  sleep 5
+}
+
+stop_jetstream() {
+  for pid in $(echo "$nats_pids" | tr , ' '); do kill "$pid" 2> /dev/null && wait "$pid" || true; done
+  nats_pids=''
 }
 
 stop_deliveries() {

@@ -47,6 +47,9 @@
         <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-kahadb-store</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
+        <!-- Brings Spring's listeners, in the version that the tests of JMS use. -->
+        <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
       </dependencies>
