@@ -152,7 +152,7 @@ class JmsConnectionsIT extends JmsServers {
         keep(() -> closeBroken(again));
         again.getConnectionInfo().setConnectionId(new ConnectionId(connectionId));
         again.getConnectionInfo().setFailoverReconnect(true);
-        again.setWatchTopicAdvisories(false);
-        again.setClientID(clientId);
+        again.getConnectionInfo().setClientId(clientId);
+        again.syncSendPacket(again.getConnectionInfo());
     }
 }

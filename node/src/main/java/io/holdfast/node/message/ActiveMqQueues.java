@@ -31,7 +31,7 @@ public final class ActiveMqQueues {
         return isSubscription(queue) || OF_QUEUE.equals(queue.getArgumentsOrDefault(RULES, TypedValues.NULL));
     }
 
-    public static boolean isSubscription(QueueDeclaration queue) {
+    static boolean isSubscription(QueueDeclaration queue) {
         return OF_SUBSCRIPTION.equals(queue.getArgumentsOrDefault(RULES, TypedValues.NULL));
     }
 

@@ -105,6 +105,11 @@ public record QueueSettings(
                 .startsWith("reject-publish");
     }
 
+    /** Whether a temporary queue loses messages for which it has no room, instead of failing their publishers. Cheap enough for each message. */
+    public static boolean mayLoseMessages(QueueDeclaration declaration) {
+        return ActiveMqQueues.isSubscription(declaration);
+    }
+
     /** Whether the dead letters of a logged queue wait while their next queue is full or missing. Equivalent declarations can differ in this. */
     public static boolean waitsForTargets(QueueDeclaration declaration) {
         return TypedValues.of("at-least-once")

@@ -5,7 +5,6 @@ import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.ConsumerSelector;
@@ -82,7 +81,7 @@ final class MemoryQueue implements QueueAccess {
         clock = node.clock();
         memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
         deadLetters = new PendingDeadLetters(declaration, settings, memory, node);
-        contents = new QueueContents(settings, ActiveMqQueues.isSubscription(declaration), memory, deadLetters);
+        contents = new QueueContents(settings, QueueSettings.mayLoseMessages(declaration), memory, deadLetters);
         groups = new MessageGroups<>(contents::restartSearches);
         isSingleActive = settings.isSingleActiveConsumer();
         subscribers.setSingleActive(isSingleActive);

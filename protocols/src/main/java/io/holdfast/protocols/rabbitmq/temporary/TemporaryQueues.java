@@ -3,7 +3,6 @@ package io.holdfast.protocols.rabbitmq.temporary;
 import com.google.common.util.concurrent.RateLimiter;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.BrowsedPage;
 import io.holdfast.node.message.ConsumerOptions;
@@ -96,7 +95,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
 
     /** The future never fails. It completes up to a second late while the queue fills up faster than its consumers empty it. */
     public CompletableFuture<Added> add(DeclaredQueue queue, BrokerMessage message, Duration delay) {
-        if (!ActiveMqQueues.isSubscription(queue.getDeclaration())) {
+        if (!QueueSettings.mayLoseMessages(queue.getDeclaration())) {
             return offer(queue, message, delay);
         }
         int host = queue.getTemporary().getNodeId();
