@@ -65,7 +65,7 @@ function startNsq(node, all) {
     })
     .connect();
 
-  /** @type {((topic: string, body: string) => Promise<void>) | undefined} */
+  /** @type {Function | undefined} */
   let publish;
   let next = node - 1;
   async function connect() {

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import io.holdfast.bench.peer.PauseTable.Role;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.StreamContext;
@@ -16,6 +17,7 @@ import io.nats.client.api.KeyValueWatcher;
 import io.nats.client.api.OrderedConsumerConfiguration;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.TextMessage;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,11 +68,9 @@ final class ClientPauses {
     /** Returns whether all acknowledged messages have arrived. */
     private boolean run() throws Exception {
         Connection admin = connectPatiently(1);
-        admin.keyValueManagement()
-                .create(KeyValueConfiguration.builder()
-                        .name(BUCKET)
-                        .replicas(NODES)
-                        .build());
+        if (!await(() -> tryCreateBucket(admin))) {
+            throw new IllegalStateException("the cluster creates no bucket");
+        }
         for (int node = 1; node <= NODES; node++) {
             prepare(node);
         }
@@ -116,6 +116,21 @@ final class ClientPauses {
                 .server(from(node, "nats").get(0))
                 .connectionTimeout(Duration.ofSeconds(PATIENCE_SECONDS))
                 .build());
+    }
+
+    /** nats-server refuses it until its nodes know each other. */
+    private static boolean tryCreateBucket(Connection admin) {
+        try {
+            admin.keyValueManagement()
+                    .create(KeyValueConfiguration.builder()
+                            .name(BUCKET)
+                            .replicas(NODES)
+                            .build());
+            return true;
+        } catch (IOException | JetStreamApiException e) {
+            System.err.println("creating the bucket has failed: " + e);
+            return false;
+        }
     }
 
     private void prepare(int node) throws Exception {
