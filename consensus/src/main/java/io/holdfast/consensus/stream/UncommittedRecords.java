@@ -100,8 +100,8 @@ final class UncommittedRecords {
     /** The number of subjects that have no committed record. */
     int newSubjects() throws IOException {
         int count = 0;
-        for (Multiset.Entry<Subject> subject : subjects.entrySet()) {
-            count += index.subjects.count(subject.getElement()) == subject.getCount() ? 1 : 0;
+        for (Subject subject : subjects.elementSet()) {
+            count += index.subjects.count(subject) == subjects.count(subject) ? 1 : 0;
         }
         return count;
     }

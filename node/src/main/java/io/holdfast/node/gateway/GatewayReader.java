@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway;
 
-import com.google.common.collect.Iterables;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.ReaderState;
@@ -110,7 +109,7 @@ public final class GatewayReader {
         return delivered.isEmpty()
                 ? moved
                 : moved.setDeliveredUntil(
-                        Iterables.getLast(delivered).getRecord().getOffset() + 1);
+                        delivered.get(delivered.size() - 1).getRecord().getOffset() + 1);
     }
 
     private CompletableFuture<FindRecordsResponse> read(

@@ -8,6 +8,7 @@ import io.holdfast.consensus.Refusal;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.qpid.protonj2.types.Symbol;
@@ -40,7 +41,7 @@ class AmqpValuesTest {
     @Test
     void shouldLimitTheDescriptorsThatAreNoNumbers() {
         int count = AmqpNesting.NAMED_DESCRIPTORS_MAX + 1;
-        String list = "005377d0%08x%08x".formatted(4 + 5 * count, count) + "00a3016140".repeat(count);
+        String list = String.format(Locale.ROOT, "005377d0%08x%08x", 4 + 5 * count, count) + "00a3016140".repeat(count);
 
         assertThatThrownBy(() -> AmqpValues.collectionIn(ByteString.fromHex(list)))
                 .hasMessageContaining("descriptors that are no numbers");

@@ -1,12 +1,12 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
-import com.google.common.collect.Maps;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.subject.live.RecordLocation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,9 @@ final class LiveEnds {
 
     /** Moves offsets past the messages so far. Call it when further messages come only from the logs. */
     Map<Long, List<Long>> after(Map<Long, List<Long>> offsets) {
-        return Map.copyOf(Maps.transformEntries(offsets, this::after));
+        return offsets.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, topic -> after(topic.getKey(), topic.getValue())));
     }
 
     private List<Long> after(long topicId, List<Long> offsets) {
