@@ -21,10 +21,11 @@ public final class Forecast {
             long records, Duration oldestAge, double producedPerSecond, double finishedPerSecond) {
         boolean keepsUp =
                 oldestAge.getSeconds() < KEEPING_UP_SECONDS && records <= finishedPerSecond * KEEPING_UP_SECONDS;
-        if (records == 0 || keepsUp) {
+        double seconds = records / (finishedPerSecond - producedPerSecond);
+        boolean endsSoon = seconds > 0 && seconds <= KEEPING_UP_SECONDS;
+        if (records == 0 || (keepsUp && !endsSoon)) {
             return Optional.of(Durations.ZERO);
         }
-        double seconds = records / (finishedPerSecond - producedPerSecond);
         return seconds > 0 && seconds < Durations.MAX_VALUE.getSeconds()
                 ? Optional.of(Durations.fromMillis((long) (seconds * 1000)))
                 : Optional.empty();
