@@ -36,8 +36,8 @@ final class ReleasedClients implements AutoCloseable {
                 release.start(folder.resolve("group"), "consume", topic, "--group", "g", "--follow", "-a", addresses));
         lines = producer.outputWriter(UTF_8);
         // The command commits after each batch. On a busy machine, it would fall behind a faster producer of single
-        // records.
-        timer.scheduleWithFixedDelay(this::send, 0, 100, TimeUnit.MILLISECONDS);
+        // records. A restart still lasts for many of them.
+        timer.scheduleWithFixedDelay(this::send, 0, 400, TimeUnit.MILLISECONDS);
     }
 
     private void send() {
