@@ -17,6 +17,7 @@ import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -219,7 +220,8 @@ enum CompetingConsumer {
 
     private static Worker mqtt(WorkQueue queue, Terms terms) throws Exception {
         MqttDialogue device = new MqttDialogue(queue.node.mqttAddress(1), SocketFactory.getDefault());
-        device.send("10 'MQTT 05 02 0000 [ 21 %04x ] '".formatted(terms.room)).expectStart("20 00 00");
+        device.send(String.format(Locale.ROOT, "10 'MQTT 05 02 0000 [ 21 %04x ] '", terms.room))
+                .expectStart("20 00 00");
         device.send("82 0001 [ ] '$share/workers/" + queue.name + " 01").expect("90 0001 [ ] 01");
         return new Worker(
                 () -> {

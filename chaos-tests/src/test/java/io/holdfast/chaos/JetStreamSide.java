@@ -80,7 +80,7 @@ final class JetStreamSide {
             }
             held(consumer).add(message);
             var about = message.metaData();
-            seen.add("%s '%s' seq=%d number=%d delivery=%d"
+            seen.add("%s '%s' seq=%s number=%s delivery=%s"
                     .formatted(
                             message.getSubject(),
                             new String(message.getData(), UTF_8),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.TestCluster;
 import io.holdfast.client.BackupCuts;
+import io.holdfast.client.ClientSettings;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
@@ -32,7 +33,11 @@ class BackupHoldIT {
     @Test
     void shouldKeepRecordsUnderEachLeaderAndEndWhenItIsAbandoned() throws Exception {
         try (TestCluster cluster = TestCluster.start(3, List.of());
-                HoldfastClient client = cluster.connect()) {
+                HoldfastClient client = cluster.connect();
+                HoldfastClient patient =
+                        HoldfastClient.connect(ClientSettings.builder(String.join(",", cluster.addresses()))
+                                .requestTimeout(TestCluster.PATIENCE)
+                                .build())) {
             client.topics()
                     .create(
                             "aging",
@@ -47,7 +52,7 @@ class BackupHoldIT {
                                             .within(BRIEF)
                                             .build())
                                     .build());
-            BackupCuts cuts = client.backups().cuts();
+            BackupCuts cuts = patient.backups().cuts();
             long generation = cuts.hold(1, false);
             ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
             renewals.scheduleWithFixedDelay(() -> cuts.hold(1, false), 1, 1, TimeUnit.SECONDS);
