@@ -1,0 +1,34 @@
+package io.holdfast.node.schema.format;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** A valid schema with its references. Immutable; any thread. Methods throw {@link SchemaException} for bad input. */
+public interface ParsedSchema {
+    /** What the registry stores and returns. It is the same for two texts that differ only in their spelling. */
+    String text();
+
+    /** Like {@link #text}, and also the same for schemas that differ only in an order that has no meaning. */
+    String normalizedText();
+
+    /** For people, and for comparisons of versions line by line. */
+    String indentedText();
+
+    /** The answer to {@code format=serialized}. */
+    default String serializedText() {
+        return text();
+    }
+
+    /** Why a reader with this schema cannot read all data of {@code writer}, which has the same format. Empty if it can. */
+    List<Incompatibility> problemsReading(ParsedSchema writer);
+
+    /** Returns JSON on one line for the bytes of a record that follow the id of its schema. */
+    String decode(ByteBuffer payload);
+
+    /**
+     * The reverse of {@link #decode}.
+     *
+     * @param messageName chooses among the messages of a Protobuf schema. Empty for the first one, and for other formats
+     */
+    byte[] encode(String json, String messageName);
+}
