@@ -50,6 +50,8 @@ listen:
   nsq-port: 0
   # For the HTTP API of nsqd and of nsqlookupd, usually 4151. 0: off.
   nsq-http-port: 0
+  # For serializers and other clients of Confluent's Schema Registry, usually 8081. 0: off.
+  schema-port: 0
 
 # The addresses that the node gives to clients, as host or host:port. Set them if clients reach the node through a mapped port, NAT or
 # a load balancer. Each node needs addresses of its own. Its certificate must name their hosts. Other nodes do not use them.

@@ -44,6 +44,7 @@ resources:
 #   HOLDFAST_ADVERTISE_NSQ: $(POD_NAME).log.example.com:4150
 #   HOLDFAST_LISTEN_NSQ_PORT: 4150
 #   HOLDFAST_LISTEN_NSQ_HTTP_PORT: 4151
+#   HOLDFAST_LISTEN_SCHEMA_PORT: 8081
 # HOLDFAST_LISTEN_HTTP_HOSTS adds to the names of the Services, and HOLDFAST_JAVA_OPTS to javaOptions.
 settings: {}
 

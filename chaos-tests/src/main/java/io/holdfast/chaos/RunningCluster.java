@@ -72,6 +72,11 @@ public abstract class RunningCluster implements AutoCloseable {
     public static final String NSQ = "listen.nsq-port=" + NSQ_PORT;
     public static final String NSQ_HTTP = "listen.nsq-http-port=" + (NSQ_PORT + 1);
 
+    private static final int SCHEMA_PORT = 8081;
+
+    /** The setting with which nodes serve the REST API of the schema registry. */
+    public static final String SCHEMA = "listen.schema-port=" + SCHEMA_PORT;
+
     /** Pause between two checks of a condition. It becomes longer each time, because some conditions send requests to all nodes. */
     private static final long PAUSE_MS_MIN = 5;
 
@@ -146,6 +151,10 @@ public abstract class RunningCluster implements AutoCloseable {
 
     public String nsqHttpAddress(int nodeId) {
         return layout.node(nodeId).host() + ":" + (NSQ_PORT + 1);
+    }
+
+    public String schemaAddress(int nodeId) {
+        return layout.node(nodeId).host() + ":" + SCHEMA_PORT;
     }
 
     public List<String> addresses() {

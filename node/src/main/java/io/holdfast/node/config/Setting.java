@@ -28,6 +28,7 @@ public enum Setting {
     LISTEN_OPENWIRE_PORT("listen.openwire-port", "0"),
     LISTEN_NSQ_PORT("listen.nsq-port", "0"),
     LISTEN_NSQ_HTTP_PORT("listen.nsq-http-port", "0"),
+    LISTEN_SCHEMA_PORT("listen.schema-port", "0"),
     ADVERTISE_API("advertise.api", ""),
     ADVERTISE_KAFKA("advertise.kafka", ""),
     ADVERTISE_NATS("advertise.nats", ""),
