@@ -15,6 +15,7 @@ import io.holdfast.cli.queue.ExplainCommand;
 import io.holdfast.cli.queue.QueueCommand;
 import io.holdfast.cli.queue.SnapshotCommand;
 import io.holdfast.cli.quickstart.QuickstartCommand;
+import io.holdfast.cli.schema.SchemaCommand;
 import io.holdfast.cli.security.CertificateCommand;
 import io.holdfast.cli.security.PermissionCommand;
 import io.holdfast.cli.security.UserCommand;
@@ -73,6 +74,7 @@ public final class Main extends CommandGroup {
             TopicCommand.class,
             ProduceCommand.class,
             ConsumeCommand.class,
+            SchemaCommand.class,
             PublishCommand.class,
             SubscribeCommand.class,
             RequestCommand.class,

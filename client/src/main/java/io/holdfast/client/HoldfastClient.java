@@ -103,6 +103,11 @@ public final class HoldfastClient implements AutoCloseable {
         return new SnapshotAdmin(calls);
     }
 
+    /** Registers, reads and deletes the schemas of records. */
+    public SchemaAdmin schemas() {
+        return new SchemaAdmin(calls);
+    }
+
     /** Creates, describes and deletes consumer groups. */
     public ConsumerGroupAdmin consumerGroups() {
         return new ConsumerGroupAdmin(calls);
