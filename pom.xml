@@ -48,6 +48,8 @@
     <logback.version>1.5.38</logback.version>
     <jackson.version>2.23.1</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
+    <!-- The registry uses its parser, which is not a stable API. -->
+    <wire.version>7.2.2</wire.version>
     <awssdk.version>2.61.4</awssdk.version>
     <pubsub.version>1.164.0</pubsub.version>
     <activemq.version>6.3.3</activemq.version>
@@ -161,6 +163,27 @@
         </exclusions>
       </dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.1</version></dependency>
+      <!-- Parsers of schemas, without the libraries for container files and code generation. -->
+      <dependency>
+        <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId><artifactId>wire-runtime-jvm</artifactId><version>${wire.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.okio</groupId><artifactId>okio-jvm</artifactId><version>3.18.2</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.1.21</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <!-- Makes certificates. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
