@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import com.rabbitmq.client.AMQP;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
 import java.io.IOException;
@@ -53,6 +54,7 @@ public final class TestCluster extends RunningCluster {
                         OPENWIRE,
                         NSQ,
                         NSQ_HTTP,
+                        SCHEMA,
                         "listen.rabbitmq-http-port=" + MANAGEMENT_PORT)
                 .map(setting -> setting.replace("=", ": "))
                 .toList();

@@ -34,8 +34,8 @@ final class DevCommand implements Callable<Integer> {
             defaultValue = "7400",
             converter = Arguments.Port.class,
             description = "API port. The node also uses the next three ports. Those for Kafka (9092), NATS (4222),"
-                    + " AMQP (5672), STOMP (61613), MQTT (1883), OpenWire (61616), NSQ (4150, 4151) and RabbitMQ's management API (15672)"
-                    + " move with it. Default: ${DEFAULT-VALUE}.")
+                    + " AMQP (5672), STOMP (61613), MQTT (1883), OpenWire (61616), NSQ (4150, 4151), RabbitMQ's management API (15672)"
+                    + " and the schema registry (8081) move with it. Default: ${DEFAULT-VALUE}.")
     int port;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Keep the data in this folder.")

@@ -113,6 +113,11 @@ public final class EmbeddedNode implements AutoCloseable {
         return gatewayAddress("kafka");
     }
 
+    /** For the serializers of Kafka's clients: their {@code schema.registry.url}. Fails if the settings have turned the port off. */
+    public String schemaRegistryUrl() {
+        return "http://" + gatewayAddress("schema");
+    }
+
     /** The URL for NATS clients. Fails if the settings have turned the port off. */
     public String natsUrl() {
         return "nats://" + gatewayAddress("nats");

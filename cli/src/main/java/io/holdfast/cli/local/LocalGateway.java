@@ -13,7 +13,8 @@ public enum LocalGateway {
     RABBITMQ_HTTP(Setting.LISTEN_RABBITMQ_HTTP_PORT, 15672, "RabbitMQ's management API"),
     OPENWIRE(Setting.LISTEN_OPENWIRE_PORT, 61616, "ActiveMQ's clients"),
     NSQ(Setting.LISTEN_NSQ_PORT, 4150, "NSQ clients"),
-    NSQ_HTTP(Setting.LISTEN_NSQ_HTTP_PORT, 4151, "NSQ's HTTP API and lookup");
+    NSQ_HTTP(Setting.LISTEN_NSQ_HTTP_PORT, 4151, "NSQ's HTTP API and lookup"),
+    SCHEMA(Setting.LISTEN_SCHEMA_PORT, 8081, "Schema Registry clients");
 
     private static final int USUAL_API_PORT = 7400;
     private static final int UNPRIVILEGED_PORT_MIN = 1_024;

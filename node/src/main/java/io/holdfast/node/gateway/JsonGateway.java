@@ -2,6 +2,7 @@ package io.holdfast.node.gateway;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.node.request.RequestContext;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,13 @@ public non-sealed interface JsonGateway extends Gateway {
             UnaryOperator<String> header,
             byte[] body) {}
 
-    record Response(int status, ByteString json, Map<String, String> headers) {}
+    record Response(int status, ByteString json, Map<String, String> headers) {
+        public Response with(String header, String value) {
+            Map<String, String> all = new HashMap<>(headers);
+            all.put(header, value);
+            return new Response(status, json, all);
+        }
+    }
 
     int bodyBytesMax();
 

@@ -11,6 +11,7 @@ import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,8 @@ public final class JsonPages implements Pages {
                 FutureFailures.of(failure) instanceof Problems.HttpRefusal http
                         ? String.valueOf(http.getMessage())
                         : Errors.refusal(failure).message());
-        return new Answer(response.status(), Answer.JSON, response.json(), own.headers(), null, null);
+        Map<String, String> headers = new HashMap<>(own.headers());
+        headers.putAll(response.headers());
+        return new Answer(response.status(), Answer.JSON, response.json(), headers, null, null);
     }
 }

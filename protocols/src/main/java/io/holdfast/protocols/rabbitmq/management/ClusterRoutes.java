@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Headers;
@@ -81,7 +82,7 @@ final class ClusterRoutes {
     }
 
     static CompletableFuture<Response> name(ManagementCall call) {
-        return CompletableFuture.completedFuture(Json.response(
+        return CompletableFuture.completedFuture(JsonBodies.response(
                 200, Json.object().put("name", call.gateway().catalog().clusterId())));
     }
 
@@ -94,7 +95,7 @@ final class ClusterRoutes {
                 .contains(Action.ACTION_ALTER);
         user.putArray("tags")
                 .add(isAdministrator ? "administrator" : call.mayDescribeCluster() ? "monitoring" : "management");
-        return CompletableFuture.completedFuture(Json.response(200, user));
+        return CompletableFuture.completedFuture(JsonBodies.response(200, user));
     }
 
     /** @param nodeId that answers; 0 for this one */

@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.management;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.protocols.rabbitmq.channel.Broker;
 import io.holdfast.v1.Binding;
@@ -60,7 +61,7 @@ final class DefinitionRoutes {
                                     .filter(one -> !one.hasQueue()
                                             || exported.contains(List.of(one.getNamespace(), one.getQueue()))),
                             BindingRoutes::json));
-            return Json.response(200, file);
+            return JsonBodies.response(200, file);
         });
     }
 

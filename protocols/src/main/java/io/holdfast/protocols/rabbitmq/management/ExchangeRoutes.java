@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.request.Page;
 import io.holdfast.protocols.rabbitmq.channel.ExchangeTypes;
@@ -96,9 +97,9 @@ final class ExchangeRoutes {
         return ExchangeTypes.of(body.path("type").asText("direct"), Json.table(body, "arguments"), Refusal::invalid)
                 .setNamespace(vhost)
                 .setName(name)
-                .setDurable(Json.flag(body, "durable"))
-                .setAutoDelete(Json.flag(body, "auto_delete"))
-                .setInternal(Json.flag(body, "internal"))
+                .setDurable(JsonBodies.flag(body, "durable"))
+                .setAutoDelete(JsonBodies.flag(body, "auto_delete"))
+                .setInternal(JsonBodies.flag(body, "internal"))
                 .build();
     }
 
@@ -134,7 +135,7 @@ final class ExchangeRoutes {
                 .forEach(one -> request.putProperties(
                         one.getKey().replace('_', '-'), one.getValue().asText()));
         return call.api(ExchangeServiceGrpc.getPublishToExchangeMethod(), request.build())
-                .thenApply(result -> Json.response(200, Json.object().put("routed", result.getRouted())));
+                .thenApply(result -> JsonBodies.response(200, Json.object().put("routed", result.getRouted())));
     }
 
     private static ByteString payload(JsonNode body) {

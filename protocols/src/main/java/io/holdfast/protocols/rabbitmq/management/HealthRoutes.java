@@ -2,6 +2,7 @@ package io.holdfast.protocols.rabbitmq.management;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.NodeStatus;
@@ -73,7 +74,8 @@ final class HealthRoutes {
     }
 
     private static CompletableFuture<Response> listener(boolean isOpen, ObjectNode passed) {
-        return CompletableFuture.completedFuture(isOpen ? Json.response(200, passed) : verdict("No active listener"));
+        return CompletableFuture.completedFuture(
+                isOpen ? JsonBodies.response(200, passed) : verdict("No active listener"));
     }
 
     private static ObjectNode passed() {
@@ -82,7 +84,7 @@ final class HealthRoutes {
 
     private static Response verdict(String problem) {
         return problem.isEmpty()
-                ? Json.response(200, passed())
-                : Json.response(503, Json.object().put("status", "failed").put("reason", problem));
+                ? JsonBodies.response(200, passed())
+                : JsonBodies.response(503, Json.object().put("status", "failed").put("reason", problem));
     }
 }

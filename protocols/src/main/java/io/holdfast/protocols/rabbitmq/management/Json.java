@@ -1,23 +1,15 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.TypedValue;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,21 +21,10 @@ final class Json {
     static final Response CREATED = new Response(201, ByteString.EMPTY, Map.of());
     static final Response NO_CONTENT = new Response(204, ByteString.EMPTY, Map.of());
 
-    /** A tree takes about 100 bytes of the heap for each. */
-    private static final int TOKENS_MAX = 300_000;
-
-    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(TypedValues.DEPTH_MAX)
-                            .maxTokenCount(TOKENS_MAX)
-                            .build())
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
     private Json() {}
 
     static ObjectNode object() {
-        return MAPPER.createObjectNode();
+        return JsonNodeFactory.instance.objectNode();
     }
 
     /** An array whose elements exist only while they are written. */
@@ -51,44 +32,8 @@ final class Json {
         return () -> items.stream().map(json).iterator();
     }
 
-    static Response response(int status, Object value) {
-        ByteString.Output out = ByteString.newOutput();
-        try {
-            MAPPER.writeValue(out, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be written", e);
-        }
-        return new Response(status, out.toByteString(), Map.of());
-    }
-
     static Response error(int status, String error, String reason) {
-        return response(status, object().put("error", error).put("reason", reason));
-    }
-
-    static JsonNode parse(byte[] body) {
-        try {
-            JsonNode parsed = MAPPER.readTree(body);
-            if (!parsed.isObject() && !parsed.isMissingNode()) {
-                throw Refusal.invalid("not_json: send an object");
-            }
-            return parsed;
-        } catch (StreamConstraintsException e) {
-            throw Refusal.invalid(
-                    "send at most " + TOKENS_MAX + " names and values, in " + TypedValues.DEPTH_MAX + " levels");
-        } catch (IOException e) {
-            JsonLocation at = e instanceof JsonProcessingException syntax ? syntax.getLocation() : null;
-            throw Refusal.invalid("not_json: correct the body"
-                    + (at == null ? "" : " in line " + at.getLineNr() + ", column " + at.getColumnNr()));
-        }
-    }
-
-    /** False if it is missing. rabbitmqadmin sends flags as texts. */
-    static boolean flag(JsonNode object, String name) {
-        String text = object.path(name).asText("false");
-        if (!text.equals("true") && !text.equals("false")) {
-            throw Refusal.invalid("not_boolean: set " + name + " to true or false");
-        }
-        return text.equals("true");
+        return JsonBodies.response(status, object().put("error", error).put("reason", reason));
     }
 
     static String text(JsonNode object, String name) {

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.gateway.NamePattern;
 import java.util.Comparator;
@@ -82,14 +83,14 @@ final class ListQuery {
     <T> Response filtered(List<T> wanted, int total, Function<T, ObjectNode> json) {
         List<T> items = sorted(wanted, json);
         if (page == 0) {
-            return Json.response(200, Json.lazily(items, json.andThen(this::select)));
+            return JsonBodies.response(200, Json.lazily(items, json.andThen(this::select)));
         }
         List<List<T>> pages = Lists.partition(items, pageSize);
         if (page > Math.max(1, pages.size())) {
             return Json.error(400, "page_out_of_range", "the list has " + pages.size() + " pages");
         }
         List<T> shown = pages.isEmpty() ? List.of() : pages.get(page - 1);
-        return Json.response(
+        return JsonBodies.response(
                 200,
                 Json.object()
                         .put("total_count", total)
@@ -114,7 +115,7 @@ final class ListQuery {
     }
 
     Response one(ObjectNode object) {
-        return Json.response(200, select(object));
+        return JsonBodies.response(200, select(object));
     }
 
     private ObjectNode select(ObjectNode whole) {

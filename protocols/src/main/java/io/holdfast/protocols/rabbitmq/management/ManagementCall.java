@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.gateway.NodeView;
@@ -41,7 +42,7 @@ record ManagementCall(GatewayContext gateway, JsonGateway.Request request, List<
     }
 
     JsonNode body() {
-        return Json.parse(request.body());
+        return JsonBodies.parse(request.body());
     }
 
     <Q, R> CompletableFuture<R> api(MethodDescriptor<Q, R> method, Q message) {

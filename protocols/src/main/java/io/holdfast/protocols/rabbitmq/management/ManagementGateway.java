@@ -1,26 +1,15 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.google.common.base.Splitter;
-import io.holdfast.consensus.FutureFailures;
-import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.JsonGateway;
-import io.holdfast.v1.ErrorReason;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.holdfast.node.gateway.JsonRoutes;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
-/** Finds the route of a request to RabbitMQ's management API. Any thread. */
+/** Has the routes of RabbitMQ's management API. Any thread. */
 public final class ManagementGateway implements JsonGateway {
     private static final int BODY_BYTES_MAX = 4 << 20;
-    /** Lists have no pages in this API, so each request for one can occupy much of the heap. */
-    private static final int LISTS_AT_ONCE_MAX = 16;
 
     private static final Map<String, String> ALTERNATIVES = Map.of(
             "users",
@@ -35,115 +24,66 @@ public final class ManagementGateway implements JsonGateway {
             "to read messages, use AMQP or `holdfast queue peek`");
 
     private final GatewayContext gateway;
-    private final Semaphore lists = new Semaphore(LISTS_AT_ONCE_MAX);
-    private final List<Route> routes = new ArrayList<>();
-
-    /** @param pattern the segments of the path; {@code *} stands for a name */
-    private record Route(
-            String method, List<String> pattern, Function<ManagementCall, CompletableFuture<Response>> handler) {
-        boolean matches(List<String> path) {
-            return path.size() == pattern.size()
-                    && IntStream.range(0, path.size())
-                            .allMatch(i -> pattern.get(i).equals("*")
-                                    ? !path.get(i).isEmpty() || isExchange(i)
-                                    : pattern.get(i).equals(path.get(i)));
-        }
-
-        /** Only the default exchange has an empty name. */
-        private boolean isExchange(int segment) {
-            return segment == 3 && pattern.get(1).equals("exchanges");
-        }
-
-        List<String> names(List<String> path) {
-            return IntStream.range(0, path.size())
-                    .filter(i -> pattern.get(i).equals("*"))
-                    .mapToObj(path::get)
-                    .toList();
-        }
-    }
+    private final JsonRoutes<ManagementCall> routes = new JsonRoutes<>("api/");
 
     public ManagementGateway(GatewayContext gateway) {
         this.gateway = gateway;
-        list(ClusterRoutes::overview, "overview");
-        add("GET", ClusterRoutes::name, "cluster-name");
-        add("GET", ClusterRoutes::user, "whoami");
-        add("GET", ClusterRoutes::nodes, "nodes");
+        routes.list(ClusterRoutes::overview, "overview");
+        routes.add("GET", ClusterRoutes::name, "cluster-name");
+        routes.add("GET", ClusterRoutes::user, "whoami");
+        routes.add("GET", ClusterRoutes::nodes, "nodes");
 
-        add("GET", HealthRoutes::alive, "aliveness-test/*");
-        add(
+        routes.add("GET", HealthRoutes::alive, "aliveness-test/*");
+        routes.add(
                 "GET",
                 HealthRoutes::ready,
                 "healthchecks/node",
                 "health/checks/virtual-hosts",
                 "health/checks/is-in-service",
                 "health/checks/ready-to-serve-clients");
-        add("GET", HealthRoutes::alarms, "health/checks/alarms");
-        add("GET", HealthRoutes::localAlarms, "health/checks/local-alarms");
-        add(
+        routes.add("GET", HealthRoutes::alarms, "health/checks/alarms");
+        routes.add("GET", HealthRoutes::localAlarms, "health/checks/local-alarms");
+        routes.add(
                 "GET",
                 HealthRoutes::quorum,
                 "health/checks/node-is-quorum-critical",
                 "health/checks/node-is-mirror-sync-critical");
-        add("GET", HealthRoutes::port, "health/checks/port-listener/*");
-        add("GET", HealthRoutes::protocol, "health/checks/protocol-listener/*");
+        routes.add("GET", HealthRoutes::port, "health/checks/port-listener/*");
+        routes.add("GET", HealthRoutes::protocol, "health/checks/protocol-listener/*");
 
-        list(VirtualHostRoutes::list, "vhosts");
-        list(VirtualHostRoutes::get, "vhosts/*");
-        add("PUT", VirtualHostRoutes::put, "vhosts/*");
-        add("DELETE", VirtualHostRoutes::delete, "vhosts/*");
+        routes.list(VirtualHostRoutes::list, "vhosts");
+        routes.list(VirtualHostRoutes::get, "vhosts/*");
+        routes.add("PUT", VirtualHostRoutes::put, "vhosts/*");
+        routes.add("DELETE", VirtualHostRoutes::delete, "vhosts/*");
 
-        list(QueueRoutes::list, "queues", "queues/*");
-        add("GET", QueueRoutes::get, "queues/*/*");
-        add("PUT", QueueRoutes::put, "queues/*/*");
-        add("DELETE", QueueRoutes::delete, "queues/*/*");
-        add("DELETE", QueueRoutes::purge, "queues/*/*/contents");
+        routes.list(QueueRoutes::list, "queues", "queues/*");
+        routes.add("GET", QueueRoutes::get, "queues/*/*");
+        routes.add("PUT", QueueRoutes::put, "queues/*/*");
+        routes.add("DELETE", QueueRoutes::delete, "queues/*/*");
+        routes.add("DELETE", QueueRoutes::purge, "queues/*/*/contents");
 
-        list(ExchangeRoutes::list, "exchanges", "exchanges/*");
-        add("GET", ExchangeRoutes::get, "exchanges/*/*");
-        add("PUT", ExchangeRoutes::put, "exchanges/*/*");
-        add("DELETE", ExchangeRoutes::delete, "exchanges/*/*");
-        add("POST", ExchangeRoutes::publish, "exchanges/*/*/publish");
+        routes.list(ExchangeRoutes::list, "exchanges", "exchanges/*");
+        routes.add("GET", ExchangeRoutes::get, "exchanges/*/?");
+        routes.add("PUT", ExchangeRoutes::put, "exchanges/*/?");
+        routes.add("DELETE", ExchangeRoutes::delete, "exchanges/*/?");
+        routes.add("POST", ExchangeRoutes::publish, "exchanges/*/?/publish");
 
-        list(BindingRoutes::list, "bindings", "bindings/*");
-        list(BindingRoutes::toQueue, "queues/*/*/bindings");
-        list(BindingRoutes::fromExchange, "exchanges/*/*/bindings/source");
-        list(BindingRoutes::toExchange, "exchanges/*/*/bindings/destination");
-        list(BindingRoutes::between, "bindings/*/e/*/*/*");
-        add("POST", BindingRoutes::post, "bindings/*/e/*/*/*");
-        add("GET", BindingRoutes::get, "bindings/*/e/*/*/*/*");
-        add("DELETE", BindingRoutes::delete, "bindings/*/e/*/*/*/*");
+        routes.list(BindingRoutes::list, "bindings", "bindings/*");
+        routes.list(BindingRoutes::toQueue, "queues/*/*/bindings");
+        routes.list(BindingRoutes::fromExchange, "exchanges/*/?/bindings/source");
+        routes.list(BindingRoutes::toExchange, "exchanges/*/?/bindings/destination");
+        routes.list(BindingRoutes::between, "bindings/*/e/*/*/*");
+        routes.add("POST", BindingRoutes::post, "bindings/*/e/*/*/*");
+        routes.add("GET", BindingRoutes::get, "bindings/*/e/*/*/*/*");
+        routes.add("DELETE", BindingRoutes::delete, "bindings/*/e/*/*/*/*");
 
-        list(ClientRoutes::listConnections, "connections", "vhosts/*/connections");
-        add("GET", ClientRoutes::get, "connections/*");
-        add("DELETE", ClientRoutes::close, "connections/*");
-        list(ClientRoutes::listConsumers, "consumers", "consumers/*");
+        routes.list(ClientRoutes::listConnections, "connections", "vhosts/*/connections");
+        routes.add("GET", ClientRoutes::get, "connections/*");
+        routes.add("DELETE", ClientRoutes::close, "connections/*");
+        routes.list(ClientRoutes::listConsumers, "consumers", "consumers/*");
 
-        list(DefinitionRoutes::get, "definitions", "definitions/*");
-        add("POST", limited(DefinitionRoutes::post), "definitions", "definitions/*");
-    }
-
-    private void add(String method, Function<ManagementCall, CompletableFuture<Response>> handler, String... paths) {
-        for (String path : paths) {
-            routes.add(new Route(method, Splitter.on('/').splitToList("api/" + path), handler));
-        }
-    }
-
-    private void list(Function<ManagementCall, CompletableFuture<Response>> handler, String... paths) {
-        add("GET", limited(handler), paths);
-    }
-
-    private Function<ManagementCall, CompletableFuture<Response>> limited(
-            Function<ManagementCall, CompletableFuture<Response>> handler) {
-        return call -> {
-            if (!lists.tryAcquire()) {
-                throw Refusal.later(
-                        ErrorReason.ERROR_REASON_OVERLOADED,
-                        "try again: the node works on " + LISTS_AT_ONCE_MAX + " lists",
-                        Duration.ofSeconds(1));
-            }
-            return FutureFailures.caught(() -> handler.apply(call))
-                    .whenComplete((response, failure) -> lists.release());
-        };
+        routes.list(DefinitionRoutes::get, "definitions", "definitions/*");
+        routes.add("POST", routes.limited(DefinitionRoutes::post), "definitions", "definitions/*");
     }
 
     @Override
@@ -153,14 +93,8 @@ public final class ManagementGateway implements JsonGateway {
 
     @Override
     public CompletableFuture<Response> answer(Request request) {
-        List<String> path = request.path();
-        List<Route> found = routes.stream().filter(route -> route.matches(path)).toList();
-        for (Route route : found) {
-            if (route.method.equals(request.method())) {
-                return route.handler.apply(new ManagementCall(gateway, request, route.names(path)));
-            }
-        }
-        return CompletableFuture.completedFuture(found.isEmpty() ? unsupported(path) : wrongMethod(found));
+        return routes.answer(
+                this, request, names -> new ManagementCall(gateway, request, names), () -> unsupported(request.path()));
     }
 
     /** Not 404, which programs read as "no such object", and rabbitmqadmin prints without its reason. */
@@ -174,11 +108,6 @@ public final class ManagementGateway implements JsonGateway {
                 400,
                 "Holdfast does not have this route of RabbitMQ's management API: "
                         + ALTERNATIVES.getOrDefault(path.get(1), "see docs/protocols/amqp.md"));
-    }
-
-    private Response wrongMethod(List<Route> found) {
-        String allowed = found.stream().map(Route::method).collect(Collectors.joining(", "));
-        return new Response(405, refusal(405, "use " + allowed).json(), Map.of("Allow", allowed));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.management;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Errors;
@@ -119,8 +120,8 @@ final class QueueRoutes {
         return QueueDeclaration.newBuilder()
                 .setNamespace(vhost)
                 .setName(name)
-                .setDurable(Json.flag(body, "durable"))
-                .setAutoDelete(Json.flag(body, "auto_delete"))
+                .setDurable(JsonBodies.flag(body, "durable"))
+                .setAutoDelete(JsonBodies.flag(body, "auto_delete"))
                 .putAllArguments(Json.table(body, "arguments"))
                 .build();
     }

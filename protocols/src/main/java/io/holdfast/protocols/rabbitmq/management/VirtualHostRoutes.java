@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.management;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.request.Page;
 import io.holdfast.v1.DeclareNamespaceRequest;
@@ -64,7 +65,8 @@ final class VirtualHostRoutes {
     static void check(JsonNode body) {
         String type = body.path("default_queue_type")
                 .asText(body.at("/metadata/default_queue_type").asText("classic"));
-        if (Json.flag(body, "tracing") || !Set.of("classic", "undefined", "").contains(type)) {
+        if (JsonBodies.flag(body, "tracing")
+                || !Set.of("classic", "undefined", "").contains(type)) {
             throw Refusal.invalid("leave out tracing and default_queue_type: Holdfast's virtual hosts have neither");
         }
     }
