@@ -22,6 +22,7 @@
     <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-runtime-jvm</artifactId></dependency>
     <dependency><groupId>com.squareup.okio</groupId><artifactId>okio-jvm</artifactId></dependency>
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId></dependency>
+    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-dropwizard</artifactId></dependency>
