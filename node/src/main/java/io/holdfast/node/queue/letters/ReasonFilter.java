@@ -1,10 +1,12 @@
 package io.holdfast.node.queue.letters;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.text.BoundedRegex;
 import io.holdfast.v1.DeadLetterFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses dead letters by their reasons. For one request; one thread at a time. */
@@ -14,7 +16,7 @@ final class ReasonFilter {
     /** With a slow regular expression, a page ends early. */
     private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final @Nullable ReasonRegex regex;
+    private final @Nullable BoundedRegex regex;
     private final @Nullable String pattern;
 
     /** @throws Refusal if the filter is invalid */
@@ -22,8 +24,19 @@ final class ReasonFilter {
         if (filter.getRegex().length() > CHARACTERS_MAX || filter.getReason().length() > CHARACTERS_MAX) {
             throw Refusal.invalid("use a filter of at most " + CHARACTERS_MAX + " characters");
         }
-        regex = filter.getRegex().isEmpty() ? null : new ReasonRegex(filter.getRegex());
+        regex = filter.getRegex().isEmpty() ? null : compile(filter.getRegex());
         pattern = filter.hasReason() ? ReasonCounts.pattern(filter.getReason()) : null;
+    }
+
+    static BoundedRegex compile(String regex) {
+        try {
+            return new BoundedRegex(
+                    regex,
+                    () -> Refusal.invalid(
+                            "use a simpler regular expression in the filter: this one can take too many steps"));
+        } catch (PatternSyntaxException e) {
+            throw Refusal.invalid("correct the regular expression of the filter: " + e.getDescription());
+        }
     }
 
     /** The first letters of a slice that the filter chooses, and where to continue after them. */

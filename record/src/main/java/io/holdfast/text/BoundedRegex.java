@@ -1,8 +1,7 @@
-package io.holdfast.node.queue.letters;
+package io.holdfast.text;
 
-import io.holdfast.consensus.Refusal;
-import io.holdfast.text.WatchedText;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -11,11 +10,11 @@ import java.util.regex.PatternSyntaxException;
  * A user's regular expression that cannot occupy a thread of the node for long. A match ends when it has read too many characters. An
  * expression that could take many steps without reading any is refused at once. For one request; one thread at a time.
  */
-final class ReasonRegex {
-    /** For one reason. An expression such as {@code .*a.*b} needs about 100,000 for the longest one. */
+public final class BoundedRegex {
+    /** For one text. An expression such as {@code .*a.*b} needs about 100,000 for the longest reason of a dead letter. */
     private static final int READS_MAX = 5_000_000;
 
-    /** For one reason, because many steps can lie between two reads. */
+    /** For one text, because many steps can lie between two reads. */
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private static final int CLOCK_EVERY = 256;
@@ -25,25 +24,30 @@ final class ReasonRegex {
     private static final Pattern QUANTIFIER =
             Pattern.compile("(?<![.\\](\\\\]|\\\\[dDsSwW]|(?<!\\\\)[a-zA-Z])(?:[?*+]|\\{(?<least>\\d+)(?<end>[,}])?)");
 
+    /** The start of a further alternative, unless that certainly reads a character. */
+    private static final Pattern BAR =
+            Pattern.compile("\\|(?!(?:\\w|\\\\[dsw.]|\\[[\\w+-]++])(?![?*#\\s]|\\{0|\\\\Q))");
+
     private final Pattern pattern;
+    private final Supplier<RuntimeException> tooComplex;
     private long reads;
     private long deadlineNanos;
 
-    /** @throws Refusal if the expression is invalid or too complex */
-    ReasonRegex(String regex) {
-        try {
-            pattern = Pattern.compile(regex);
-        } catch (PatternSyntaxException e) {
-            throw Refusal.invalid("correct the regular expression of the filter: " + e.getDescription());
-        }
+    /**
+     * @param tooComplex is thrown here or by a match
+     * @throws PatternSyntaxException if the expression is invalid
+     */
+    public BoundedRegex(String regex, Supplier<RuntimeException> tooComplex) {
+        this.pattern = Pattern.compile(regex);
+        this.tooComplex = tooComplex;
         if (emptyPaths(regex) > EMPTY_PATHS_MAX) {
-            throw tooComplex();
+            throw tooComplex.get();
         }
     }
 
     /** An upper estimate of the ways through an expression that read no character. */
     private static double emptyPaths(String regex) {
-        long bars = regex.chars().filter(one -> one == '|').count();
+        long bars = BAR.matcher(regex).results().count();
         long groups = regex.chars().filter(one -> one == '(').count();
         double paths = Math.min(Math.pow(2, bars), Math.pow(bars + 1, groups + 1));
         Matcher quantifier = QUANTIFIER.matcher(regex);
@@ -57,24 +61,19 @@ final class ReasonRegex {
         return paths;
     }
 
-    /** @throws Refusal if the match takes too many steps */
-    boolean isFoundIn(String reason) {
+    public boolean isFoundIn(String text) {
         reads = 0;
         deadlineNanos = System.nanoTime() + NANOS_MAX;
         try {
-            return pattern.matcher(new WatchedText(reason, this::countRead)).find();
+            return pattern.matcher(new WatchedText(text, this::countRead)).find();
         } catch (StackOverflowError e) {
-            throw tooComplex();
+            throw tooComplex.get();
         }
-    }
-
-    private static Refusal tooComplex() {
-        return Refusal.invalid("use a simpler regular expression in the filter: this one can take too many steps");
     }
 
     private void countRead() {
         if (++reads > READS_MAX || (reads % CLOCK_EVERY == 0 && System.nanoTime() - deadlineNanos > 0)) {
-            throw tooComplex();
+            throw tooComplex.get();
         }
     }
 }

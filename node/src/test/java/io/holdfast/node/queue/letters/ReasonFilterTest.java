@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ReasonRegexTest {
+class ReasonFilterTest {
     private static final String REASON = "Timeout (30 s) for 123e4567-e89b-12d3-a456-426614174000 on 2026-01-31";
 
     @ParameterizedTest
@@ -25,8 +25,8 @@ class ReasonRegexTest {
                 "(A|B|C|D|E|F|G|H|I|J|K|L|M|N|O|P|Q|R|S|T|U|V|W|X|Y|Z)ime"
             })
     void shouldTakeWhatPeopleWrite(String regex) {
-        assertThat(new ReasonRegex(regex).isFoundIn(REASON)).isTrue();
-        assertThat(new ReasonRegex(regex).isFoundIn("refused")).isFalse();
+        assertThat(ReasonFilter.compile(regex).isFoundIn(REASON)).isTrue();
+        assertThat(ReasonFilter.compile(regex).isFoundIn("refused")).isFalse();
     }
 
     static List<String> endless() {
@@ -34,6 +34,7 @@ class ReasonRegexTest {
                 "(.*a){20}b",
                 ".*".repeat(30) + "b",
                 "(|)".repeat(60) + "\\z",
+                "(|b{0})".repeat(60) + "\\z",
                 "^?".repeat(60) + "\\z",
                 "((^{1000}){1000}){1000000}",
                 "(?x)^{1 000 000 000}");
@@ -42,14 +43,14 @@ class ReasonRegexTest {
     @ParameterizedTest
     @MethodSource("endless")
     void shouldRefuseWhatWouldOccupyAThread(String regex) {
-        assertThatThrownBy(() -> new ReasonRegex(regex).isFoundIn("a".repeat(200)))
+        assertThatThrownBy(() -> ReasonFilter.compile(regex).isFoundIn("a".repeat(200)))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("use a simpler regular expression");
     }
 
     @Test
     void shouldSayWhatIsInvalid() {
-        assertThatThrownBy(() -> new ReasonRegex("a("))
+        assertThatThrownBy(() -> ReasonFilter.compile("a("))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("Unclosed group");
     }
