@@ -19,6 +19,9 @@ public interface ParsedSchema {
         return text();
     }
 
+    /** Refuses mistakes that other registries tolerate, such as an invalid default. An imported schema is exempt. */
+    default void checkNew() {}
+
     /** Why a reader with this schema cannot read all data of {@code writer}, which has the same format. Empty if it can. */
     List<Incompatibility> problemsReading(ParsedSchema writer);
 

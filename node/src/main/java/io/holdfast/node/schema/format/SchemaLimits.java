@@ -12,6 +12,8 @@ public final class SchemaLimits {
     public static final int DEPTH_MAX = 200;
     /** Of the JSON of one record. A few bytes of Avro can stand for any number of items. */
     public static final int DECODED_CHARS_MAX = 16 * 1024 * 1024;
+    /** Of one {@link SchemaWalk}. A step is a visit of one type or value. */
+    public static final int STEPS_MAX = 5_000_000;
     /** A comparison ends when it has found so many. */
     public static final int INCOMPATIBILITIES_MAX = 20;
 

@@ -1,0 +1,114 @@
+package io.holdfast.node.schema.format.avro;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.node.schema.format.SchemaWalk;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.avro.Schema;
+
+/** Which JSON stands for a value of an Avro type. Looks only at the outermost level, so a union needs no backtracking. */
+enum AvroNotation {
+    /** Of records: logical types are readable, and a union's value may be wrapped as {@code {"type": value}}. */
+    READABLE,
+    /** Of the defaults in a schema, as Avro specifies it. */
+    DEFAULT;
+
+    private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+    /** The value as one of the underlying type, if it fits. */
+    Optional<JsonNode> raw(Schema type, JsonNode value) {
+        return (this == READABLE ? AvroLogicalTypes.raw(type, value) : Optional.of(value))
+                .filter(raw -> fits(type, raw));
+    }
+
+    private static boolean fits(Schema type, JsonNode raw) {
+        return switch (type.getType()) {
+            case NULL -> raw.isNull();
+            case BOOLEAN -> raw.isBoolean();
+            case INT -> raw.canConvertToInt() && raw.canConvertToExactIntegral();
+            case LONG -> raw.canConvertToLong() && raw.canConvertToExactIntegral();
+            case FLOAT, DOUBLE ->
+                NOT_FINITE.contains(raw.asText()) || (raw.isNumber() && !NOT_FINITE.contains(rounded(type, raw)));
+            case STRING -> raw.isTextual() && UTF_8.newEncoder().canEncode(raw.asText());
+            case BYTES -> isBytes(raw);
+            case FIXED -> raw.asText().length() == type.getFixedSize() && isBytes(raw);
+            case ENUM -> raw.isTextual() && type.hasEnumSymbol(raw.asText());
+            case ARRAY -> raw.isArray();
+            case MAP, RECORD -> raw.isObject();
+            case UNION -> true;
+        };
+    }
+
+    private static boolean isBytes(JsonNode raw) {
+        return raw.isTextual() && raw.asText().chars().allMatch(one -> one <= 0xFF);
+    }
+
+    private static String rounded(Schema type, JsonNode number) {
+        return switch (type.getType()) {
+            case FLOAT -> Float.toString(Float.parseFloat(number.asText()));
+            case DOUBLE -> Double.toString(Double.parseDouble(number.asText()));
+            default -> number.asText();
+        };
+    }
+
+    /** The branch that a wrapped value names. */
+    Optional<Schema> namedBranch(Schema union, JsonNode value) {
+        if (this == DEFAULT || !value.isObject() || value.size() != 1) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(union.getIndexNamed(value.fieldNames().next()))
+                .map(index -> union.getTypes().get(index));
+    }
+
+    /** The branches for a plain value: all for an object, otherwise the first, preferring one that does not round. */
+    List<Schema> branches(Schema union, JsonNode value, SchemaWalk walk) {
+        List<Schema> fitting = new ArrayList<>();
+        for (Schema branch : union.getTypes()) {
+            walk.step(1);
+            if (raw(branch, value).isPresent()) {
+                if (!value.isObject() && !rounds(branch, value)) {
+                    return List.of(branch);
+                }
+                fitting.add(branch);
+            }
+        }
+        if (value.isNumber() && fitting.size() > 1) {
+            fitting.removeIf(branch -> branch.getType() == Schema.Type.FLOAT);
+        }
+        return fitting;
+    }
+
+    private static boolean rounds(Schema type, JsonNode value) {
+        return value.isNumber() && new BigDecimal(rounded(type, value)).compareTo(new BigDecimal(value.asText())) != 0;
+    }
+
+    String mismatch(Schema type, JsonNode value) {
+        return (this == DEFAULT ? "invalid default: expected " : "expected ") + SchemaWalk.shortened(expectation(type))
+                + ", but found " + SchemaWalk.shortened(value);
+    }
+
+    private String expectation(Schema type) {
+        return AvroLogicalTypes.expectation(type)
+                .filter(unused -> this == READABLE)
+                .orElseGet(() -> switch (type.getType()) {
+                    case UNION ->
+                        type.getTypes().stream()
+                                .map(this::expectation)
+                                .distinct()
+                                .collect(Collectors.joining(" or "));
+                    case ENUM -> "one of " + type.getEnumSymbols();
+                    case BYTES -> "bytes as a string of the characters U+0000 to U+00FF";
+                    case FIXED -> type.getFixedSize() + " bytes as a string of the characters U+0000 to U+00FF";
+                    case RECORD, MAP -> "an object";
+                    case INT, ARRAY -> "an " + type.getName();
+                    case NULL -> "null";
+                    default -> "a " + type.getName();
+                });
+    }
+}
