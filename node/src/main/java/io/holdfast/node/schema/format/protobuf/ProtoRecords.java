@@ -1,0 +1,143 @@
+package io.holdfast.node.schema.format.protobuf;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.TypeRegistry;
+import com.google.protobuf.util.JsonFormat;
+import io.holdfast.node.schema.format.SchemaException;
+import io.holdfast.node.schema.format.SchemaLimits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Translates between records and Protobuf's JSON mapping. The indexes lead from the file to the message.
+ *
+ * <pre>
+ * count     zigzag varint; 0 means the first message of the file
+ * indexes   zigzag varints
+ * message   all other bytes
+ * </pre>
+ */
+final class ProtoRecords {
+    /** An escaped backslash, or a character that the library escapes for HTML. */
+    private static final Pattern HTML_ESCAPE = Pattern.compile("\\\\(?:\\\\|u00(26|27|3c|3d|3e))");
+
+    private ProtoRecords() {}
+
+    static String decode(FileDescriptor file, ByteBuffer payload) {
+        BoundedText json = new BoundedText();
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+            Descriptor type = readIndexes(file, in);
+            JsonFormat.printer()
+                    .usingTypeRegistry(typesOfAny(type))
+                    .preservingProtoFieldNames()
+                    .alwaysPrintFieldsWithNoPresence()
+                    .omittingInsignificantWhitespace()
+                    .appendTo(DynamicMessage.parseFrom(type, in), json);
+            in.checkLastTagWas(0);
+        } catch (IOException | RuntimeException e) {
+            throw new SchemaException("cannot decode the record: " + e.getMessage(), e);
+        }
+        return HTML_ESCAPE
+                .matcher(json.text)
+                .replaceAll(escape ->
+                        escape.group(1) == null ? "$0" : Character.toString(Integer.parseInt(escape.group(1), 16)));
+    }
+
+    private static Descriptor readIndexes(FileDescriptor file, CodedInputStream in) throws IOException {
+        int count = in.readSInt32();
+        if (count < 0) {
+            throw new IOException("it does not begin with message indexes");
+        }
+        Descriptor type = at(file.getMessageTypes(), count == 0 ? 0 : in.readSInt32());
+        for (int i = 1; i < count; i++) {
+            type = at(type.getNestedTypes(), in.readSInt32());
+        }
+        return type;
+    }
+
+    private static Descriptor at(List<Descriptor> types, int index) throws IOException {
+        if (index < 0 || index >= types.size()) {
+            throw new IOException("the schema has no message with the index " + index);
+        }
+        // No record is the entry of a map, so such an index is from a serializer that does not count entries.
+        return types.get(index).getOptions().getMapEntry()
+                ? at(
+                        types.stream()
+                                .filter(type -> !type.getOptions().getMapEntry())
+                                .toList(),
+                        index)
+                : types.get(index);
+    }
+
+    static byte[] encode(Descriptor type, String json) {
+        try {
+            DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
+            JsonFormat.parser().usingTypeRegistry(typesOfAny(type)).merge(json, message);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            writeIndexes(type, out);
+            message.build().writeTo(out);
+            out.flush();
+            return bytes.toByteArray();
+        } catch (IOException | RuntimeException e) {
+            throw new SchemaException("the JSON does not match " + type.getFullName() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void writeIndexes(Descriptor type, CodedOutputStream out) throws IOException {
+        List<Integer> indexes = new ArrayList<>();
+        for (Descriptor at = type; at != null; at = at.getContainingType()) {
+            indexes.add(0, at.getIndex());
+        }
+        if (!indexes.equals(List.of(0))) {
+            out.writeSInt32NoTag(indexes.size());
+        }
+        for (int index : indexes) {
+            out.writeSInt32NoTag(index);
+        }
+    }
+
+    /** All messages of the file and of its imports. */
+    private static TypeRegistry typesOfAny(Descriptor type) {
+        return TypeRegistry.newBuilder().add(type).build();
+    }
+
+    /** Also limits the depth, because the library's limit starts again in each Any. */
+    private static final class BoundedText implements Appendable {
+        private final StringBuilder text = new StringBuilder();
+        private int depth;
+
+        @Override
+        public Appendable append(CharSequence token) throws IOException {
+            if (text.length() + token.length() > SchemaLimits.DECODED_CHARS_MAX) {
+                throw new IOException("its JSON has more than " + SchemaLimits.DECODED_CHARS_MAX + " characters");
+            }
+            if ("{".contentEquals(token)) {
+                ProtoRules.checkDepth(++depth);
+            } else if ("}".contentEquals(token)) {
+                depth--;
+            }
+            text.append(token);
+            return this;
+        }
+
+        @Override
+        public Appendable append(CharSequence token, int start, int end) throws IOException {
+            return append(token.subSequence(start, end));
+        }
+
+        @Override
+        public Appendable append(char next) throws IOException {
+            return append(String.valueOf(next));
+        }
+    }
+}
