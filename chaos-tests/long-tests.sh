@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -44,6 +44,11 @@ describe() {
       need "the package make" command -v make
       need "the packages libssl-dev and zlib1g-dev" ls /usr/include/openssl/ssl.h /usr/include/zlib.h ;;
     kafka) about="Kafka's tests of clients, Streams and Connect" ;;
+    serializers)
+      about="Confluent's serializers, with the schema registry"
+      need_namespaces
+      need "the packages npm, iproute2 and protobuf-compiler" which npm ip protoc
+      need "the PYTHON that chaos-tests/compat/schemas/serializers.sh describes" "${PYTHON:-python3}" -c 'import confluent_kafka, fastavro' ;;
     fuzz) about="Jazzer on the parsers" ;;
     docker)
       about="the image, with the test library"
@@ -100,6 +105,7 @@ execute() {
     amqp | mqtt | stomp) "chaos-tests/compat/$1/suite.sh" "$source" ;;
     nats | kafka) "chaos-tests/compat/$1/suite.sh" ;;
     librdkafka) chaos-tests/compat/kafka/librdkafka.sh "$source" ;;
+    serializers) chaos-tests/compat/schemas/serializers.sh ;;
     fuzz) ./mvnw -pl protocols -am -Pfuzz test -DskipTests ;;
     docker)
       deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \

@@ -12,12 +12,14 @@ import com.rabbitmq.client.Channel;
 import io.holdfast.client.Permission;
 import io.holdfast.node.gateway.Logins;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +31,7 @@ class ConnectionAccessIT extends HealthyCluster {
 
     @BeforeAll
     static void start() throws IOException {
-        shareSecured(1, List.of(RunningCluster.AMQP, "listen.rabbitmq-http-port=15672"));
+        shareSecured(1, List.of(RunningCluster.AMQP, RunningCluster.SCHEMA, "listen.rabbitmq-http-port=15672"));
         client.security().createUser("boss", PASSWORD, List.of("administrator"));
         client.security().createUser("watcher", PASSWORD, List.of());
         client.security().createUser("tenant", PASSWORD, List.of());
@@ -50,6 +52,20 @@ class ConnectionAccessIT extends HealthyCluster {
                         .method(method, HttpRequest.BodyPublishers.noBody())
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void shouldLogInAndListAClientOfTheSchemaRegistry() throws Exception {
+        SSLContext tls = HttpCaller.trusting(cluster).tls();
+        String key =
+                client.security().createApiKey("tenant", "for a test", null).secret();
+        RegistryCaller registry = RegistryCaller.secured(cluster, tls, "Bearer " + key);
+        registry.expect("GET /subjects", "", "[]");
+
+        assertThat(call("watcher", "GET", "/v1/connections?protocol=schema").body())
+                .contains("\"schema\"", "\"tenant\"");
+        Reference.reachabilityFence(registry); // keeps its connection open
+        RegistryCaller.secured(cluster, tls, "Bearer wrong").expectError("GET /subjects", "", 401);
     }
 
     @Test

@@ -101,6 +101,38 @@ class TenantCallsIT extends TwoTenants {
     }
 
     @Test
+    void shouldSeparateTenantsOverTheRestApiOfSchemas() {
+        RegistryCaller shop = RegistryCaller.secured(cluster, tls(), basic(SHOP));
+        RegistryCaller bank = RegistryCaller.secured(cluster, tls(), basic(BANK));
+        JsonNode schema = RegistryCaller.schema("JSON", "{'title':'bank'}");
+        int id = bank.register("bank.typed-value", schema);
+        shop.register("shop.typed-value", RegistryCaller.schema("JSON", "{'title':'shop'}"));
+
+        for (String subject : List.of("bank.typed-value", "bank.absent-value")) {
+            for (String request : List.of(
+                    "POST /subjects/S",
+                    "POST /subjects/S/versions",
+                    "POST /compatibility/subjects/S/versions",
+                    "GET /subjects/S/versions",
+                    "GET /subjects/S/versions/1",
+                    "GET /subjects/S/versions/1/referencedby",
+                    "GET /config/S",
+                    "DELETE /subjects/S",
+                    "DELETE /config/S",
+                    "DELETE /mode")) {
+                shop.expectError(request.replace("/S", "/" + subject), schema, 40301);
+            }
+        }
+        for (String part : List.of("", "/schema", "/subjects", "/versions")) {
+            assertThat(bank.ok("GET /schemas/ids/" + id + part, "").toString()).contains(BANK);
+            shop.expectError("GET /schemas/ids/" + id + part, "", 40403);
+        }
+        for (String list : List.of("GET /subjects", "GET /schemas")) {
+            assertThat(shop.ok(list, "").toString()).contains("shop.typed").doesNotContain("bank.typed");
+        }
+    }
+
+    @Test
     void shouldSeparateThePagesThatAreNoCalls() throws IOException {
         List.of(SHOP, BANK).forEach(tenant -> client.topics().create(tenant + ".followed", 1, 1));
         HttpCaller shop = http(SHOP);

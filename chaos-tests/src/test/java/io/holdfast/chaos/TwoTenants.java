@@ -34,6 +34,7 @@ abstract class TwoTenants extends HealthyCluster {
                         RunningCluster.OPENWIRE,
                         RunningCluster.NSQ,
                         RunningCluster.NSQ_HTTP,
+                        RunningCluster.SCHEMA,
                         RunningCluster.NATS));
         for (String tenant : List.of(SHOP, BANK)) {
             for (String command :

@@ -82,6 +82,11 @@ public final class HoldfastExtension implements BeforeAllCallback, AfterAllCallb
         return running(node).kafkaAddress();
     }
 
+    /** For the serializers of Kafka's clients: their {@code schema.registry.url}. */
+    public String schemaRegistryUrl() {
+        return running(node).schemaRegistryUrl();
+    }
+
     /** The URL for NATS clients. */
     public String natsUrl() {
         return running(node).natsUrl();

@@ -10,6 +10,7 @@ import com.rabbitmq.client.Channel;
 import io.grpc.StatusException;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.NamedCluster;
+import io.holdfast.chaos.RegistryCaller;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
@@ -45,6 +46,7 @@ final class WatchedTraffic {
             RunningCluster.STOMP,
             RunningCluster.OPENWIRE,
             RunningCluster.NSQ,
+            RunningCluster.SCHEMA,
             RunningCluster.MQTT,
             "push.allowed-hosts=node-1");
 
@@ -85,6 +87,7 @@ final class WatchedTraffic {
         traffic.useQueue();
         traffic.push();
         traffic.usePages();
+        traffic.useSchemas();
         traffic.restartNode();
 
         assertThat(String.join("\n", calls.take()))
@@ -257,6 +260,20 @@ final class WatchedTraffic {
             for (String path : List.of("/", "/health/ready", "/metrics", "/v1/openapi.json", "/v1/topics")) {
                 await(path, PATIENCE, () -> http.send("GET", path, "").statusCode() == 200);
             }
+        }
+    }
+
+    private void useSchemas() {
+        RegistryCaller registry =
+                RegistryCaller.secured(cluster, login.tls(), newUser().basic());
+        await(
+                "a registration",
+                PATIENCE,
+                () -> registry.send("POST /subjects/s/versions", RegistryCaller.schema("JSON", "{}"))
+                                .statusCode()
+                        == 200);
+        for (String request : List.of("GET /schemas/ids/1", "GET /schemas")) {
+            await(request, PATIENCE, () -> registry.send(request, "").statusCode() == 200);
         }
     }
 

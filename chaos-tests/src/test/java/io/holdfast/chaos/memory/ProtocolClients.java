@@ -26,6 +26,11 @@ abstract class ProtocolClients {
     /** The ways to publish a message. */
     abstract List<Script> uploads(String body) throws IOException;
 
+    /** Requests of the same size that publish nothing. The node has accepted each of them once. */
+    List<Script> otherUploads(String body) {
+        return List.of();
+    }
+
     /** Connects, publishes the messages, waits for their acknowledgements, receives them, and disconnects. */
     abstract void run(RoundTrip trip) throws Exception;
 

@@ -67,8 +67,10 @@ final class ProtocolLoad {
     }
 
     private void planUploaders(int count) throws IOException {
-        List<Script> uploads = clients.uploads(Bodies.next(size.bytes(protocol)));
+        String body = Bodies.next(size.bytes(protocol));
+        List<Script> uploads = new ArrayList<>(clients.uploads(body));
         uploads.forEach(this::checkUpload);
+        uploads.addAll(clients.otherUploads(body));
         int fastBytes = Math.min(size.bytes(protocol) / 4 * 3, FAST_UPLOAD_BYTES_MAX);
         for (int i = 0; i < count; i++) {
             uploaders.add(new Plan(uploads.get(i / 2 % uploads.size()), Behaviour.UPLOADS_SLOWLY, i % 2 * fastBytes));

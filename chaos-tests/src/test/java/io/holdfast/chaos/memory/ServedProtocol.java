@@ -38,7 +38,7 @@ enum ServedProtocol {
     /** The gateways that its clients use. */
     Stream<String> gateways() {
         return switch (this) {
-            case HTTP -> Stream.of(label(), "rabbitmq-http");
+            case HTTP -> Stream.of(label(), "rabbitmq-http", "schema");
             case NSQ -> Stream.of(label(), "nsq-http");
             default -> Stream.of(label());
         };

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.chaos.RegistryCaller;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.TestCluster;
 import java.io.BufferedReader;
@@ -13,11 +14,12 @@ import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Clients of the HTTP port, and of RabbitMQ's management API, which has no consumers. */
+/** Clients of the HTTP port, and uploaders to RabbitMQ's management API and the schema registry. */
 final class SlowHttp extends ProtocolClients {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -55,6 +57,20 @@ final class SlowHttp extends ProtocolClients {
                         "/api/exchanges/%2F/amq.topic/publish",
                         "application/json",
                         message));
+    }
+
+    @Override
+    List<Script> otherUploads(String body) {
+        String registry = cluster.schemaAddress(NODE);
+        String check = "/compatibility/subjects/" + topic + "/versions";
+        String request =
+                RegistryCaller.schema("JSON", "{}").put("padding", body).toString();
+        RegistryCaller caller = new RegistryCaller(HttpClient.newHttpClient(), "http://" + registry, Map.of());
+        RunningCluster.await(
+                "a check of a schema",
+                PATIENCE,
+                () -> caller.send("POST " + check, request).statusCode() == 200);
+        return List.of(Script.post(registry, check, "application/json", request));
     }
 
     @Override

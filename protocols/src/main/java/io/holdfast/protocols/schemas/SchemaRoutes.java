@@ -28,8 +28,7 @@ final class SchemaRoutes {
                 .setId(SchemaJson.number(body, "id"))
                 .setVersion(SchemaJson.number(body, "version"))
                 .build();
-        // Only the id: older clients refuse other fields, and newer ones would cache the text in place of their
-        // descriptor.
+        // Only the id: a client would cache a returned text in place of the descriptor that it has sent.
         return call.answer(
                 SchemaServiceGrpc.getRegisterSchemaMethod(),
                 request,

@@ -21,7 +21,6 @@ import java.util.function.Function;
  */
 final class VersionArray {
     private static final int BYTES_MAX = 8 << 20;
-    private static final int PAGE_SIZE = 1_000;
 
     private final RegistryCall call;
     private final Function<SchemaVersion, JsonNode> element;
@@ -46,8 +45,7 @@ final class VersionArray {
     static CompletableFuture<Response> read(
             RegistryCall call, ListSchemasRequest.Builder request, Function<SchemaVersion, JsonNode> element) {
         VersionArray array = new VersionArray(call, element);
-        return array.readFrom(request.setIncludeDeleted(array.isDeletedOnly || call.flag("deleted"))
-                .setPageSize(PAGE_SIZE));
+        return array.readFrom(request.setIncludeDeleted(array.isDeletedOnly || call.flag("deleted")));
     }
 
     private CompletableFuture<Response> readFrom(ListSchemasRequest.Builder request) {
