@@ -34,6 +34,8 @@ public final class BoundedRegex {
     private long deadlineNanos;
 
     /**
+     * Compiles an expression.
+     *
      * @param tooComplex is thrown here or by a match
      * @throws PatternSyntaxException if the expression is invalid
      */

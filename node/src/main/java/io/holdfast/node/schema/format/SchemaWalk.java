@@ -17,7 +17,7 @@ public final class SchemaWalk {
         this.subject = subject;
     }
 
-    /** @param level a name, the {@code Integer} index of an item, "[]" for all items, or "" for a level without a name */
+    /** A level is a name, the {@code Integer} index of an item, "[]" for all items, or "" for a level without a name. */
     public void enter(Object level) {
         step(1);
         if (levels.size() == SchemaLimits.DEPTH_MAX) {

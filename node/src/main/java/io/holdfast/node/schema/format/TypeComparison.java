@@ -35,7 +35,7 @@ public final class TypeComparison<T> {
         return List.copyOf(problems);
     }
 
-    /** @param level as for {@link SchemaWalk#enter} */
+    /** Compares two parts. The level is as for {@link SchemaWalk#enter}. */
     public void compare(Object level, T reader, T writer) {
         walk.enter(level);
         Pair pair = new Pair(number(reader), number(writer));

@@ -27,7 +27,7 @@ public final class AvroSchema implements ParsedSchema {
         JsonText.readSchema(text);
     }
 
-    /** @param references the names and texts of all direct and indirect references, dependencies first */
+    /** The map has the names and texts of all direct and indirect references, dependencies first. */
     public static ParsedSchema parse(String text, Map<String, String> references) {
         return new AvroSchema(text, references);
     }

@@ -3,13 +3,17 @@ package io.holdfast.node.schema.format.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.TypeComparison;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -182,12 +186,37 @@ final class JsonCompatibility {
         for (String keyword : List.of("unevaluatedProperties", "unevaluatedItems")) {
             // The keyword applies to all that the other parts leave out, so those must stay as they are.
             if (!JsonContentRules.acceptsAll(reader.path(keyword))
-                    && !(comparison.reads(reader.get(keyword), writer.path(keyword))
-                            && comparison.reads(
-                                    wholes.getOrDefault(writer, writer), wholes.getOrDefault(reader, reader)))) {
+                    && !isSame(wholes.getOrDefault(reader, reader), wholes.getOrDefault(writer, writer))) {
                 comparison.report("", "the reader combines schemas under " + keyword + ", and the writer's differ");
             }
         }
+    }
+
+    /** Equality that follows references. */
+    private boolean isSame(JsonNode reader, JsonNode writer) {
+        IdentityHashMap<JsonNode, Set<JsonNode>> seen = new IdentityHashMap<>();
+        Deque<Map.Entry<JsonNode, JsonNode>> pending = new ArrayDeque<>(List.of(Map.entry(reader, writer)));
+        while (!pending.isEmpty()) {
+            Map.Entry<JsonNode, JsonNode> pair = pending.pop();
+            JsonNode one = pair.getKey();
+            JsonNode other = pair.getValue();
+            comparison.step(1);
+            if (targets.containsKey(one) || targets.containsKey(other)) {
+                if (seen.computeIfAbsent(one, unused -> Sets.newIdentityHashSet())
+                        .add(other)) {
+                    pending.push(Map.entry(target(one), target(other)));
+                }
+            } else if (one.isObject() && other.isObject() && one.size() == other.size()) {
+                one.forEachEntry((name, member) -> pending.push(Map.entry(member, other.path(name))));
+            } else if (one.isArray() && other.isArray() && one.size() == other.size()) {
+                for (int i = 0; i < one.size(); i++) {
+                    pending.push(Map.entry(one.get(i), other.get(i)));
+                }
+            } else if (!one.equals(other)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static ObjectNode copy(JsonNode schema) {

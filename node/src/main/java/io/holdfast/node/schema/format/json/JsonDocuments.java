@@ -38,7 +38,7 @@ final class JsonDocuments {
     JsonDocuments(JsonNode root, Map<String, String> references) {
         main = add(root, "", DEFAULT_DRAFT);
         references.forEach((name, text) -> {
-            String address = resolve(main.address(), name);
+            String address = resolve(/* base= */ main.address(), /* address= */ name);
             Resource resource = add(JsonText.readSchema(text), address, main.draft());
             byAddress.put(address, resource);
             byAddress.put(name, resource);

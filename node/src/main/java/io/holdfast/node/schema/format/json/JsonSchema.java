@@ -26,7 +26,7 @@ public final class JsonSchema implements ParsedSchema {
         this.validator = Suppliers.memoize(() -> new JsonValidator(bundle));
     }
 
-    /** @param references the names and texts of all direct and indirect references, dependencies first */
+    /** The map has the names and texts of all direct and indirect references, dependencies first. */
     public static ParsedSchema parse(String text, Map<String, String> references) {
         JsonNode source = JsonText.readSchema(text);
         return new JsonSchema(source.toString(), JsonBundler.bundle(source, references));

@@ -75,7 +75,8 @@ class JsonSchemaTest {
         same("{'type':['null','string']}", "{'anyOf':[{'type':'string'},{'type':'null'}]}");
         String combined = "{" + DRAFT_2020 + "'allOf':[{" + WITH_A + "}],'unevaluatedProperties':false}";
         narrows("{" + WITH_A + "}", combined, "", "unevaluatedProperties");
-        assertThat(parse(combined.replace(WITH_A, "")).problemsReading(parse(combined)))
+        assertThat(parse(combined.replace(WITH_A, ""))
+                        .problemsReading(parse(combined.replace(WITH_A, "'properties':{'a':true}"))))
                 .isNotEmpty();
     }
 
