@@ -247,6 +247,27 @@ class ArchitectureTest {
                 .check(classes);
     }
 
+    /** The command line uses the formats too. */
+    @Test
+    void shouldKeepTheFormatsOfSchemasApart() {
+        String formats = "io.holdfast.node.schema.format.";
+        Map.of("org.apache.avro..", "avro..", "com.squareup.wire..", "protobuf..", "com.networknt..", "json..")
+                .forEach((library, format) -> noClasses()
+                        .that()
+                        .resideOutsideOfPackage(formats + format)
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAPackage(library)
+                        .check(classes));
+        noClasses()
+                .that()
+                .resideInAPackage(formats + ".")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.holdfast.node..", "io.holdfast.consensus..")
+                        .and(not(resideInAnyPackage(formats + "."))))
+                .check(classes);
+    }
+
     @Test
     void shouldKeepRocksDbInStateTables() {
         noClasses()
@@ -375,6 +396,7 @@ class ArchitectureTest {
     void shouldKeepTheOrderOfPackagesInTheNode() {
         List<String> order = List.of(
                 "gateway",
+                "schema",
                 "subject.service",
                 "subject.router",
                 "subject.live",

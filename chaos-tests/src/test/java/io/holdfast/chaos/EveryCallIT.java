@@ -78,7 +78,9 @@ class EveryCallIT extends HealthyCluster {
     /** They show only what the user may see, or need a permission for each item of the request. */
     private static final Set<String> FOR_ALL_USERS = Set.of(
             "CheckPermission",
+            "DecodeValues",
             "GetRoutes",
+            "GetSchemaSettings",
             "ListBacklogs",
             "ListBindings",
             "ListConsumerGroups",
@@ -87,6 +89,7 @@ class EveryCallIT extends HealthyCluster {
             "ListQueueGroups",
             "ListQueues",
             "ListRetained",
+            "ListSchemas",
             "ListSnapshots",
             "ListTopics",
             "ListTransactions",

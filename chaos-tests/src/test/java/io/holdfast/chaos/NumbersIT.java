@@ -32,6 +32,7 @@ import io.holdfast.v1.RecoveryServiceGrpc;
 import io.holdfast.v1.RetainedServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
 import io.holdfast.v1.ScheduleServiceGrpc;
+import io.holdfast.v1.SchemaServiceGrpc;
 import io.holdfast.v1.ScrubServiceGrpc;
 import io.holdfast.v1.SessionServiceGrpc;
 import io.holdfast.v1.SnapshotServiceGrpc;
@@ -68,6 +69,7 @@ class NumbersIT {
             RetainedServiceGrpc.getServiceDescriptor(),
             RouteServiceGrpc.getServiceDescriptor(),
             ScheduleServiceGrpc.getServiceDescriptor(),
+            SchemaServiceGrpc.getServiceDescriptor(),
             RecoveryServiceGrpc.getServiceDescriptor(),
             ScrubServiceGrpc.getServiceDescriptor(),
             SnapshotServiceGrpc.getServiceDescriptor(),

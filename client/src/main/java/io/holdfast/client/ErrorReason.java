@@ -108,5 +108,9 @@ public enum ErrorReason {
     /** No open connection has this id. */
     CONNECTION_NOT_FOUND,
     /** The topic is a mirror, or was demoted. */
-    TOPIC_READ_ONLY
+    TOPIC_READ_ONLY,
+    /** The schema registry has no such subject, version or id. */
+    SCHEMA_NOT_FOUND,
+    /** The schema is incompatible, or the state of the registry forbids the change. */
+    SCHEMA_CONFLICT
 }

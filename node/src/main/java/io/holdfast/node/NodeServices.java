@@ -34,6 +34,7 @@ import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.retention.Retention;
 import io.holdfast.node.schedule.ScheduleServices;
+import io.holdfast.node.schema.SchemaServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
 import io.holdfast.node.stream.StreamServices;
@@ -145,6 +146,7 @@ final class NodeServices {
         steps.started("live links", new LiveLinks(bus, node, base.channels, base.server));
         subjects = steps.started("subjects", new SubjectServices(node, router, operations::call));
         records = steps.started("records", new RecordServices(node, log, operations::call));
+        steps.started("schemas", new SchemaServices(node, operations::call));
         CoreServices core = new CoreServices(
                 node,
                 new GatewayContext(node, operations, router),

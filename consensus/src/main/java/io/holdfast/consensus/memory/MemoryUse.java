@@ -63,6 +63,9 @@ public enum MemoryUse {
     /** Replicated state, which a replica cannot refuse. */
     STATE(MemoryKind.HEAP, 0, 50),
 
+    /** The schema registry. An eighth is for parsed schemas. */
+    SCHEMAS(MemoryKind.HEAP, 0, 50),
+
     /** Buffers from which sockets send records without a copy. */
     READ_BUFFERS(MemoryKind.DIRECT, 5, 20),
 

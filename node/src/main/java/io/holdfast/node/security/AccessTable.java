@@ -42,6 +42,7 @@ import io.holdfast.v1.RestoreProgressRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
 import io.holdfast.v1.ScheduleServiceGrpc;
+import io.holdfast.v1.SchemaServiceGrpc;
 import io.holdfast.v1.ScrubServiceGrpc;
 import io.holdfast.v1.SecurityServiceGrpc;
 import io.holdfast.v1.SeekConsumerGroupRequest;
@@ -136,6 +137,9 @@ final class AccessTable {
 
         // The operations check what ExchangeAccess says, for all protocols: it depends on what exists.
         ExchangeServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> put(method, request -> List.of()));
+
+        // The operations check what SchemaAccess says: ids and references lead to further subjects.
+        SchemaServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> put(method, request -> List.of()));
 
         put(QueueServiceGrpc.getPollMethod(), AccessTable::poll);
         put(QueueServiceGrpc.getSettleMethod(), AccessTable::settle);

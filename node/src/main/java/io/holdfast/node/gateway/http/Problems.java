@@ -147,6 +147,7 @@ final class Problems {
                     ERROR_REASON_SESSION_NOT_FOUND,
                     ERROR_REASON_CONNECTION_NOT_FOUND,
                     ERROR_REASON_SNAPSHOT_NOT_FOUND,
+                    ERROR_REASON_SCHEMA_NOT_FOUND,
                     ERROR_REASON_SCHEDULE_NOT_FOUND,
                     ERROR_REASON_DEAD_LETTER_NOT_FOUND,
                     ERROR_REASON_RECORD_NOT_FOUND,

@@ -11,22 +11,35 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.TopicConfig;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A topic for MQTT's messages that its first use creates, from feature level 2 on. Any thread; no method blocks. */
+/** A topic that its first use creates, from feature level 2 on. Any thread; no method blocks. */
 public final class OnDemandTopic {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeContext node;
     private final String name;
     private final TopicConfig config;
+    private final ToIntFunction<MetadataImage> partitionCount;
     private final SharedCall<TopicRow> creations = new SharedCall<>(() -> GrpcFutures.outsideRequest(this::create));
     private volatile long ensuredId;
 
+    /** For MQTT's messages. Older nodes look for retained messages only in the first partition. */
     public OnDemandTopic(NodeContext node, String name, TopicConfig config) {
+        this(
+                node,
+                name,
+                config,
+                image -> image.supports(FeatureLevel.THIRD) ? node.config().sessionMessagePartitions() : 1);
+    }
+
+    public OnDemandTopic(
+            NodeContext node, String name, TopicConfig config, ToIntFunction<MetadataImage> partitionCount) {
         this.node = node;
         this.name = name;
         this.config = config;
+        this.partitionCount = partitionCount;
     }
 
     /** Null if this node does not know the topic. */
@@ -54,8 +67,7 @@ public final class OnDemandTopic {
 
     private CreateTopicCommand plan(MetadataImage image) {
         FeatureLevel.require(image, FeatureLevel.SECOND, "the topic " + name);
-        // Older nodes look for retained messages only in the first partition.
-        int partitions = image.supports(FeatureLevel.THIRD) ? node.config().sessionMessagePartitions() : 1;
+        int partitions = partitionCount.applyAsInt(image);
         return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDown, name, partitions, 0, partitions)
                 .toBuilder()
                 .setConfig(config)

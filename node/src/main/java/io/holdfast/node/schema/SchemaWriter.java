@@ -1,0 +1,76 @@
+package io.holdfast.node.schema;
+
+import com.google.common.collect.Lists;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.RegistryRecord;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.ErrorReason;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
+/** Decides about a change and stores it. If another writer was faster, it decides again. It blocks its thread. */
+final class SchemaWriter {
+    /** So many fit a batch with the longest subject. Only the deletion of a subject can have more. */
+    private static final int BATCH_RECORDS_MAX = 128;
+
+    private final SchemaStore store;
+    private final long tableBytesMax;
+
+    SchemaWriter(SchemaStore store, long tableBytesMax) {
+        this.store = store;
+        this.tableBytesMax = tableBytesMax;
+    }
+
+    /** The store must have read to the end since the request arrived: only an append notices that the table is old. */
+    <R> R write(RequestContext context, Function<SchemaTable, SchemaChange<R>> rule) {
+        SchemaStore.Loaded known = store.known();
+        SchemaStore.Loaded loaded = known == null ? await(store.current()) : known;
+        while (true) {
+            SchemaThreads.checkAwaited(context);
+            long end = loaded.table().end();
+            long offset = end;
+            SchemaChange<R> change = rule.apply(loaded.table());
+            checkRoom(loaded.table(), change.records());
+            try {
+                for (List<RegistryRecord> batch : Lists.partition(change.records(), BATCH_RECORDS_MAX)) {
+                    await(store.append(loaded, offset, batch));
+                    offset += batch.size();
+                }
+                return change.response();
+            } catch (Refusal e) {
+                if (offset != end) {
+                    throw e.withUnknownOutcome();
+                }
+                if (e.reason() != ErrorReason.ERROR_REASON_EXPECTED_OFFSET_MISMATCH) {
+                    throw e;
+                }
+            }
+            loaded = await(store.current());
+        }
+    }
+
+    private void checkRoom(SchemaTable table, List<RegistryRecord> records) {
+        long growth = records.stream().mapToLong(table::growth).sum();
+        if (growth > 0 && table.heapBytes() + growth > tableBytesMax) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
+                    "delete schemas permanently, or give the nodes a larger heap: the schema registry has reached its "
+                            + tableBytesMax + " bytes of memory");
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> work) {
+        try {
+            return work.get();
+        } catch (ExecutionException e) {
+            throw Errors.refusal(Objects.requireNonNull(e.getCause()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Refusal.stopping().withUnknownOutcome();
+        }
+    }
+}

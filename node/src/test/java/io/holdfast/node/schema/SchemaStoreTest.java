@@ -1,0 +1,128 @@
+package io.holdfast.node.schema;
+
+import static io.holdfast.node.schema.RegistryNode.assertRefused;
+import static io.holdfast.node.schema.RegistryNode.avro;
+import static io.holdfast.node.schema.RegistryNode.numbered;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.v1.ListSchemasRequest;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.SchemaDefinition;
+import io.holdfast.v1.SchemaError;
+import io.holdfast.v1.SchemaVersion;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SchemaStoreTest {
+    private final FakeSchemaLog log = new FakeSchemaLog();
+    private final RegistryNode node = new RegistryNode(log);
+    private final RegistryNode other = new RegistryNode(log);
+
+    @Test
+    void shouldDecideAgainIfAnotherNodeWasFaster() {
+        node.register("a", avro("'int'"));
+        other.register("a", avro("'double'"));
+        assertRefused(SchemaError.SCHEMA_ERROR_INCOMPATIBLE, () -> node.register("a", avro("'long'")));
+
+        other.register("b", numbered(1));
+        assertThat(node.register("c", numbered(2)).getId()).isEqualTo(4);
+    }
+
+    @Test
+    void shouldKeepTheHighestIdThroughDeletionAndCompaction() {
+        IntStream.rangeClosed(1, 150).forEach(number -> node.register("a", numbered(number)));
+        node.purge("a");
+        log.compact();
+
+        SchemaVersion next = other.register("a", numbered(0));
+
+        assertThat(next.getId()).isEqualTo(151);
+        assertThat(next.getVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldJumpOnceOverTheIdsThatARecoveryHasLost() {
+        node.register("a", numbered(1));
+        long survived = log.end();
+        int lost = node.register("a", numbered(2)).getId();
+        log.recoverAt(survived);
+        node.register("without a new id", numbered(1));
+
+        int next = node.register("b", numbered(2)).getId();
+
+        assertThat(next).isGreaterThan(SchemaIds.JUMP_MIN);
+        assertThat(other.register("b", numbered(3)).getId()).isEqualTo(next + 1);
+        assertRefused(SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND, () -> node.get(lost));
+    }
+
+    @Test
+    void shouldJumpIfAWholeRegistryMayBeLost() {
+        assertThat(new SchemaIds(() -> true, new Random(1)).next(new SchemaTable()))
+                .isGreaterThan(SchemaIds.JUMP_MIN);
+    }
+
+    @Test
+    void shouldForgetATopicThatWasReplacedOrTruncated() {
+        node.register("old", numbered(1));
+        log.replace();
+        SchemaVersion replacement = other.register("new", numbered(2));
+
+        assertThat(node.store.known()).isNull();
+        assertThat(node.get(1)).isEqualTo(replacement);
+
+        log.truncate(0);
+        assertRefused(SchemaError.SCHEMA_ERROR_SCHEMA_NOT_FOUND, () -> node.get(1));
+        assertThat(node.memory.used()).isZero();
+    }
+
+    @Test
+    void shouldRefuseToSkipAnUnreadableRecord() {
+        log.add(Record.newBuilder().setValue(ByteString.copyFromUtf8("{}")).build());
+
+        assertThatThrownBy(() -> node.register("a", numbered(1))).hasMessageContaining("cannot read offset 0");
+    }
+
+    @Test
+    void shouldPermitDeletionsWhenItIsFull() {
+        node.register("a", avro("{'type':'int','note':'" + "x".repeat(5_000) + "'}"));
+        RegistryNode small = new RegistryNode(log, 4_000);
+        assertThatThrownBy(() -> small.register("b", numbered(1))).hasMessageContaining("larger heap");
+
+        small.purge("a");
+
+        assertThat(small.register("b", numbered(1)).getId()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldKeepOneMeaningOfEachIdInARandomHistory() {
+        long seed = Long.getLong("holdfast.seed", 1);
+        Random random = new Random(seed);
+        Map<Integer, SchemaDefinition> meanings = new HashMap<>();
+        for (int step = 0; step < 300; step++) {
+            RegistryNode writer = random.nextInt(8) == 0 ? other : node;
+            String subject = "s" + random.nextInt(3);
+            SchemaVersion added = writer.register(subject, numbered(random.nextInt(20)));
+            assertThat(meanings.computeIfAbsent(added.getId(), id -> added.getDefinition()))
+                    .as("seed %d", seed)
+                    .isEqualTo(added.getDefinition());
+            if (random.nextInt(5) == 0 && writer.current().table().highestVersion(subject) > 0) {
+                writer.purge(subject);
+                log.compact();
+            }
+        }
+
+        RegistryNode restarted = new RegistryNode(log);
+        for (RegistryNode running : List.of(node, other)) {
+            assertThat(running.list(ListSchemasRequest.newBuilder()))
+                    .as("seed %d", seed)
+                    .isEqualTo(restarted.list(ListSchemasRequest.newBuilder()));
+            assertThat(running.memory.used()).as("seed %d", seed).isEqualTo(restarted.memory.used());
+        }
+    }
+}
