@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
+import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.node.schema.format.SchemaLimits;
 import java.io.ByteArrayOutputStream;
@@ -79,9 +80,11 @@ final class ProtoRecords {
     }
 
     static byte[] encode(Descriptor type, String json) {
+        // The library's parser is lenient, and ignores what follows the first value.
+        String checked = JsonText.oneLine(json);
         try {
             DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-            JsonFormat.parser().usingTypeRegistry(typesOfAny(type)).merge(json, message);
+            JsonFormat.parser().usingTypeRegistry(typesOfAny(type)).merge(checked, message);
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             CodedOutputStream out = CodedOutputStream.newInstance(bytes);
             writeIndexes(type, out);

@@ -186,6 +186,7 @@ class ProtobufSchemaTest {
 
         refused(() -> schema.encode("{}", "Absent"), "[Order, Note]");
         refused(() -> schema.encode("{\"absent\":1}", ""), "absent");
+        refused(() -> schema.encode("{} {}", ""), "more text");
         for (byte[] payload : new byte[][] {{}, {1}, {2, 18}, {0, 10, 5}, {0, 12}}) {
             refused(() -> schema.decode(ByteBuffer.wrap(payload)), "cannot decode");
         }
