@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
  * </pre>
  */
 final class ProtoRecords {
+    /** Google's JSON parser has this limit too, and so have consumers. */
+    private static final int DEPTH_MAX = 100;
+
     /** An escaped backslash, or a character that the library escapes for HTML. */
     private static final Pattern HTML_ESCAPE = Pattern.compile("\\\\(?:\\\\|u00(26|27|3c|3d|3e))");
 
@@ -36,6 +39,7 @@ final class ProtoRecords {
         BoundedText json = new BoundedText();
         try {
             CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+            in.setRecursionLimit(DEPTH_MAX);
             Descriptor type = readIndexes(file, in);
             JsonFormat.printer()
                     .usingTypeRegistry(typesOfAny(type))
