@@ -81,6 +81,15 @@ class SchemaStoreTest {
         assertThat(node.memory.used()).isZero();
     }
 
+    /** With another one, clients would not find the schemas that an earlier version has stored. */
+    @Test
+    void shouldKeepTheFingerprintOfASchema() {
+        node.register("a", avro("{'type':'int'}"));
+
+        assertThat(other.current().table().schema(1).getFingerprint())
+                .isEqualTo(ByteString.fromHex("2d1defd7cba26919a3c34259acdcae83aacfb1578f77084b4588fb54bd44c1bb"));
+    }
+
     @Test
     void shouldRefuseToSkipAnUnreadableRecord() {
         log.add(Record.newBuilder().setValue(ByteString.copyFromUtf8("{}")).build());
