@@ -391,6 +391,11 @@ class ChosenRestoreTest {
         client.queueGroups().create("t", "new", QueueGroupConfig.builder().build());
         backup("create");
         clear();
+        // The original letter outlives its topic, and would go to the restored topic of letters too.
+        while (!client.cluster().health().drainingGroups().isEmpty()) {
+            LockSupport.parkNanos(10_000_000);
+        }
+        clear();
 
         backup("restore");
 
