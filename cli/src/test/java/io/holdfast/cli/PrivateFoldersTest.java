@@ -35,6 +35,20 @@ class PrivateFoldersTest {
     }
 
     @Test
+    void shouldKeepAllDataInAFolderOfAnyName() throws Exception {
+        Path data = directory.resolve("a, b ${user.name};%20#");
+        String host = OneNode.newHost();
+        try (Node node = OneNode.start(data, host)) {
+            CommandRun.output("topic", "create", "t", "-a", node.address());
+        }
+
+        try (Node node = OneNode.start(data, host)) {
+            assertThat(CommandRun.output("topic", "list", "-a", node.address())).containsPattern("(?m)^t\\b");
+        }
+        assertThat(directory.toFile().listFiles()).containsExactly(data.toFile());
+    }
+
+    @Test
     void shouldKeepThePermissionsOfFoldersThatExist() throws IOException {
         Path cluster = Files.createDirectory(directory.resolve("cluster"));
         Files.setPosixFilePermissions(cluster, PosixFilePermissions.fromString("rwxr-x---"));

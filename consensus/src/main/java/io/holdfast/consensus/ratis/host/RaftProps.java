@@ -12,14 +12,17 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /** The settings for Ratis, with reasons where they are not obvious. */
-final class RaftProps {
+final class RaftProps extends RaftProperties {
     private static final int ENTRY_OVERHEAD_BYTES = 64 << 10;
 
-    private RaftProps() {}
+    private volatile Path storage;
 
-    static RaftProperties of(RaftSettings settings, Path storage) {
-        RaftProperties p = new RaftProperties();
-        setStorage(p, storage);
+    private RaftProps(Path storage) {
+        this.storage = storage;
+    }
+
+    static RaftProps of(RaftSettings settings, Path storage) {
+        RaftProps p = new RaftProps(storage);
 
         TimeDuration min = millis(settings.electionTimeoutMin().toMillis());
         TimeDuration max = millis(settings.electionTimeoutMax().toMillis());
@@ -80,8 +83,16 @@ final class RaftProps {
      * Sets the folder of the groups. While the server is built, Ratis opens all groups that it finds in this folder. The host opens groups
      * individually, so it sets the real folder only afterwards.
      */
-    static void setStorage(RaftProperties p, Path storage) {
-        RaftServerConfigKeys.setStorageDir(p, List.of(new File(storage.toString())));
+    void setStorage(Path folder) {
+        storage = folder;
+    }
+
+    /** The folder is no property, because Ratis would split its name at commas, and replace variables in it. */
+    @Override
+    public List<File> getFiles(String name, List<File> defaultValue) {
+        return name.equals(RaftServerConfigKeys.STORAGE_DIR_KEY)
+                ? List.of(new File(storage.toString()).getAbsoluteFile())
+                : super.getFiles(name, defaultValue);
     }
 
     /** Call it when the servers are built. Groups read their limit for pauses as the time for which a former leader is no candidate. */

@@ -53,7 +53,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -148,7 +147,7 @@ public final class RatisHost implements GroupHost, Closeable {
         this.journal = new RatisJournal(storage, journal, memory.share(MemoryUse.RAFT_INDEX), this::runBlocking);
         Path nothing = storage.resolve("none");
         DurableDirectory.create(nothing);
-        RaftProperties properties = RaftProps.of(settings, nothing);
+        RaftProps properties = RaftProps.of(settings, nothing);
         transport = new RaftTransport(new TransportSettings(
                 RatisIds.of(self),
                 clusterId,
@@ -172,7 +171,7 @@ public final class RatisHost implements GroupHost, Closeable {
                     .setStateMachineRegistry(this::machineOf)
                     .build());
         }
-        RaftProps.setStorage(properties, storage);
+        properties.setStorage(storage);
         RaftProps.endWaitAfterStepDown(properties);
     }
 
