@@ -170,6 +170,14 @@ class SharedNamespaceIT extends TenantConnections {
         stomp(ann, "/").confirmed("SUBSCRIBE", "", "id:1", "destination:/amq/queue/" + queue);
     }
 
+    @Test
+    void shouldKeepOthersFromPublishingToASubscriptionWhoseNameIsTooLongForATopic() throws Exception {
+        String queue = "jms-subscription:" + ann + "é".repeat(100);
+        amqp(ann, "/").queueDeclare(queue, false, true, false, null);
+
+        assertDenied(amqp(bob, "/"), List.of(on -> publish(on, "", queue, Map.of(), "forged")));
+    }
+
     /** The management API, HTTP and the command line make the same calls. */
     private void assertHiddenFromBob(String queue) {
         assertThat(queuesOf(bob)).doesNotContain(queue);

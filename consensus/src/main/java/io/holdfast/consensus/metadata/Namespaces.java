@@ -69,10 +69,10 @@ public final class Namespaces implements MetadataSection {
     /** The logged or temporary queue that has the permissions of this topic; null if there is none. */
     public @Nullable DeclaredQueue queueOf(String topic) {
         DeclaredQueue logged = loggedByTopic.get(topic);
-        if (logged != null) {
-            return logged;
-        }
-        DeclaredNames.QueueAddress address = DeclaredNames.queue(topic);
+        return logged != null ? logged : queue(DeclaredNames.queue(topic));
+    }
+
+    public @Nullable DeclaredQueue queue(DeclaredNames.QueueAddress address) {
         Namespace namespace = get(address.namespace());
         return namespace == null ? null : namespace.queue(address.name());
     }

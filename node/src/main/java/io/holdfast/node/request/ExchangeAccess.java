@@ -38,7 +38,12 @@ public final class ExchangeAccess {
     }
 
     public static Need queue(Action action, String namespace, String name) {
-        return Need.topic(action, DeclaredNames.topic(namespace, name));
+        return new Need(
+                action,
+                ResourceType.RESOURCE_TYPE_TOPIC,
+                DeclaredNames.topic(namespace, name),
+                null,
+                new DeclaredNames.QueueAddress(namespace, name));
     }
 
     /** Also right for {@code topic::group}. */
@@ -50,13 +55,13 @@ public final class ExchangeAccess {
                         action,
                         ResourceType.RESOURCE_TYPE_TOPIC,
                         DeclaredNames.topic(declaration.getNamespace(), declaration.getName()),
-                        declaration);
+                        declaration,
+                        null);
     }
 
     /** To see a queue in a list that has only its name. */
     public static Need toSeeQueue(Namespaces all, String namespace, String name) {
-        Namespace known = all.get(namespace);
-        DeclaredQueue queue = known == null ? null : known.queue(name);
+        DeclaredQueue queue = all.queue(new DeclaredNames.QueueAddress(namespace, name));
         return queue == null ? queue(Action.ACTION_DESCRIBE, namespace, name) : queue(Action.ACTION_DESCRIBE, queue);
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.request;
 
+import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.ResourceType;
@@ -12,14 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of the resource; empty for the cluster. A name that ends with {@code *} stands for all names with this prefix. For subjects, a filter
  * @param temporaryQueue null unless the name stands for such a queue, which has no topic
+ * @param queueName null unless a client has named a queue. The name of a topic has only the beginning of a long one
  */
 public record Need(
         Action action,
         ResourceType type,
         String name,
-        @Nullable QueueDeclaration temporaryQueue) {
+        @Nullable QueueDeclaration temporaryQueue,
+        DeclaredNames.@Nullable QueueAddress queueName) {
     public Need(Action action, ResourceType type, String name) {
-        this(action, type, name, null);
+        this(action, type, name, null, null);
     }
 
     public static Need topic(Action action, String name) {

@@ -95,14 +95,18 @@ public final class QueueOwners {
         }
         String topic = need.name();
         QueueDeclaration ofLetters = topic.endsWith(DEAD_LETTERS)
-                ? generatedQueue(all, topic.substring(0, topic.length() - DEAD_LETTERS.length()))
+                ? ifGenerated(all.queueOf(topic.substring(0, topic.length() - DEAD_LETTERS.length())))
                 : null;
-        return ofLetters != null ? ofLetters : generatedQueue(all, topic);
+        if (ofLetters != null) {
+            return ofLetters;
+        }
+        DeclaredQueue queue = all.queueOf(topic);
+        DeclaredNames.QueueAddress named = need.queueName();
+        return ifGenerated(queue == null && named != null ? all.queue(named) : queue);
     }
 
     /** A client can give an exclusive queue the name of any topic, and must not own that topic then. */
-    private static @Nullable QueueDeclaration generatedQueue(Namespaces all, String topic) {
-        DeclaredQueue queue = all.queueOf(topic);
+    private static @Nullable QueueDeclaration ifGenerated(@Nullable DeclaredQueue queue) {
         return queue != null && isGenerated(queue.getDeclaration()) ? queue.getDeclaration() : null;
     }
 
