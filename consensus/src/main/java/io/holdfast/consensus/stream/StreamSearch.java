@@ -153,7 +153,7 @@ public final class StreamSearch {
     long count(long readerId, StreamFilter filter, long offset, long endOfLog) throws IOException {
         long from = Math.max(offset, index.floor());
         if (filter.subjects().isEmpty() && from >= filter.lastPerSubjectUntil()) {
-            return index.present.countFrom(from) - countUncommitted(filter, from, Long.MAX_VALUE);
+            return index.present.countFrom(from) - uncommitted.countFrom(from);
         }
         Reader reader = new Reader(readerId, filter);
         Count count = counts.asMap().computeIfAbsent(reader, first -> new Count());

@@ -85,6 +85,14 @@ final class UncommittedRecords {
                 : offsets.subRangeSet(Range.atLeast(offset)).asRanges();
     }
 
+    long countFrom(long offset) {
+        long count = 0;
+        for (Range<Long> range : rangesFrom(offset)) {
+            count += range.upperEndpoint() - range.lowerEndpoint();
+        }
+        return count;
+    }
+
     int size() {
         return subjects.size();
     }
