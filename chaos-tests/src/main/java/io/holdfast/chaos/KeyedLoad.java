@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * acknowledged, and the longest wait for an acknowledgement.
  */
 public final class KeyedLoad implements AutoCloseable {
+    private static final long SLOW_PAUSE_NANOS = 200_000_000;
+
     private final String topic;
     private final int keys;
     private final long pauseNanos;
@@ -30,6 +32,7 @@ public final class KeyedLoad implements AutoCloseable {
     private final AtomicLong acknowledgedCount = new AtomicLong();
     private final List<HoldfastException> failures = new ArrayList<>();
     private volatile boolean stopping;
+    private volatile boolean isSlow;
     private volatile @Nullable Throwable broken;
     private long lastAckNanos;
     private long longestGapNanos;
@@ -61,8 +64,9 @@ public final class KeyedLoad implements AutoCloseable {
             for (long n = 0; !stopping; n++) {
                 int key = (int) (n % keys);
                 send(key, next[key]++);
-                if (pauseNanos > 0) {
-                    due += pauseNanos;
+                long pause = isSlow ? SLOW_PAUSE_NANOS : pauseNanos;
+                if (pause > 0) {
+                    due += pause;
                     long wait = due - System.nanoTime();
                     if (wait > 0) {
                         Thread.sleep(wait / 1_000_000, (int) (wait % 1_000_000));
@@ -105,8 +109,14 @@ public final class KeyedLoad implements AutoCloseable {
         return gap;
     }
 
+    /** Sends five records per second until the next {@link #awaitProgress}. That leaves the processors to a JVM that starts. */
+    public void slowDown() {
+        isSlow = true;
+    }
+
     /** Waits until this many further records are acknowledged. */
     public void awaitProgress(int records, Duration patience) {
+        isSlow = false;
         long target = acknowledgedCount.get() + records;
         TestCluster.await(records + " more acknowledgements", patience, () -> acknowledgedCount.get() >= target);
     }

@@ -29,7 +29,7 @@ class KillsIT {
 
     @Test
     void shouldLoseAndDoubleNothingInOneKillOfEachKind() throws Exception {
-        assertThat(killUnderLoad(List.of(Victim.values()))).isEqualTo(8);
+        assertThat(killUnderLoad(List.of(Victim.values()), false)).isEqualTo(8);
     }
 
     @Test
@@ -41,11 +41,11 @@ class KillsIT {
         victims.addAll(Collections.nCopies(2, Victim.TWO));
         victims.addAll(Collections.nCopies(2, Victim.ALL));
 
-        assertThat(killUnderLoad(victims)).isGreaterThanOrEqualTo(20);
+        assertThat(killUnderLoad(victims, true)).isGreaterThanOrEqualTo(20);
     }
 
     /** Kills the victims in a random order, and checks the log. Returns the number of killed processes. */
-    private static int killUnderLoad(List<Victim> victims) throws Exception {
+    private static int killUnderLoad(List<Victim> victims, boolean startsUnderFullLoad) throws Exception {
         System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         Random random = new Random(SEED);
         List<Victim> plan = new ArrayList<>(victims);
@@ -64,6 +64,9 @@ class KillsIT {
                         load.awaitProgress(200, PATIENCE);
                     } else {
                         Thread.sleep(random.nextInt(300)); // no majority: nothing can be awaited
+                    }
+                    if (!startsUnderFullLoad) {
+                        load.slowDown();
                     }
                     cluster.startAll();
                     load.awaitProgress(300, PATIENCE);

@@ -31,6 +31,7 @@ class RollingRestartIT {
                     load.takeLongestGapMs();
                     cluster.node(id).stop(Duration.ofSeconds(20));
                     gaps.add(load.takeLongestGapMs());
+                    load.slowDown();
                     cluster.restart(id);
                     load.awaitProgress(300, PATIENCE);
                 }
