@@ -1,5 +1,7 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.schema.DecodeOption;
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
@@ -88,6 +90,9 @@ final class ConsumeCommand implements Callable<Integer> {
             description = "raw: each value and a newline. json: one object per line; bytes that are not UTF-8 are in"
                     + " base64. Default: ${DEFAULT-VALUE}.")
     RecordPrinter.Form output = RecordPrinter.Form.raw;
+
+    @Mixin
+    DecodeOption decode = new DecodeOption();
 
     @Option(
             names = {"-q", "--queue"},
@@ -186,18 +191,26 @@ final class ConsumeCommand implements Callable<Integer> {
         }
     }
 
+    private RecordDecoder decoder(HoldfastClient client) {
+        return decode.decoder(
+                client,
+                output == RecordPrinter.Form.raw
+                        && spec.commandLine().getParseResult().hasMatchedOption("--output"));
+    }
+
     private ReadMode readMode() {
         return anyReplica.isSet() ? ReadMode.any() : ReadMode.leader();
     }
 
     private void print(HoldfastClient client, ReaderSettings settings) {
         try (Reader reader = client.newReader(settings)) {
+            RecordDecoder decoder = decoder(client);
             RecordPrinter out = new RecordPrinter(output);
             long printed = 0;
             while (printed < count) {
                 ReceivedRecord record = reader.poll(Duration.ofMillis(50));
                 if (record != null) {
-                    out.print(record);
+                    out.print(record, decoder);
                     printed++;
                 } else if (reader.isFinished()) {
                     break;
@@ -222,6 +235,7 @@ final class ConsumeCommand implements Callable<Integer> {
         try (HoldfastClient client = connect.connect();
                 UntilInterrupted interrupt = new UntilInterrupted();
                 GroupConsumer consumer = client.newGroupConsumer(settings)) {
+            RecordDecoder decoder = decoder(client);
             long printed = 0;
             IdleWait idle = idleWait(client.topics());
             while (printed < count && !interrupt.isWanted()) {
@@ -230,7 +244,7 @@ final class ConsumeCommand implements Callable<Integer> {
                     break;
                 }
                 List<ReceivedRecord> records = polled.subList(0, (int) Math.min(polled.size(), count - printed));
-                out.printForGood(records);
+                out.printForGood(records, decoder);
                 if (!records.isEmpty()) {
                     consumer.commit(records.get(records.size() - 1));
                     idle.noteRecords();
@@ -260,12 +274,13 @@ final class ConsumeCommand implements Callable<Integer> {
                 HoldfastClient client = connect.connect();
                 UntilInterrupted interrupt = new UntilInterrupted();
                 QueueConsumer consumer = client.newQueueConsumer(settings)) {
+            RecordDecoder decoder = decoder(client);
             long printed = 0;
             IdleWait idle = idleWait(client.topics());
             while (printed < count && !interrupt.isWanted()) {
                 List<QueueDelivery> batch = poll(consumer, Math.min(settings.prefetch(), count - printed));
                 if (!batch.isEmpty()) {
-                    accepted.acceptAfter(out::printForGood, batch);
+                    accepted.acceptAfter(records -> out.printForGood(records, decoder), batch);
                     printed += batch.size();
                     idle.noteRecords();
                 } else if (!follow && idle.isOver()) {

@@ -6,6 +6,7 @@ import io.holdfast.cli.log.PrintableTrace;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.text.Printable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,7 +65,7 @@ final class Failures {
             Output.error(name + ": " + failure.getMessage());
             return Main.EXIT_CONFIG;
         }
-        if (failure instanceof HoldfastException) {
+        if (failure instanceof HoldfastException || failure instanceof SchemaException) {
             Output.error(name + ": " + failure.getMessage() + anyReplicaHint(failure, command));
             return Main.EXIT_FAILED;
         }

@@ -103,10 +103,11 @@ final class InputOptions {
     /** @param source the name of the input, for messages */
     RecordInput records(InputStream in, String source, InputDestination to, Consumer<String> warnings)
             throws IOException {
-        return switch (input) {
+        RecordInput records = switch (input) {
             case raw -> new RawInput(in, source, new LineForm(key, separator, idSeparator, delete), to, warnings);
             case json -> new JsonInput(in, source, to, ZoneId.systemDefault(), warnings);
             case csv -> new CsvInput(in, source, csv, key, to, warnings);
         };
+        return to.encoders().encode(records);
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.ReceivedMessage;
@@ -26,6 +27,7 @@ final class MessageLoop implements SubscriptionListener {
     void run(HoldfastClient client, SubscriptionSettings settings, long count, Predicate<ReceivedMessage> take) {
         try (Subscription subscription = client.subjects().subscribe(settings, this)) {
             note("subscribed to " + String.join(" ", settings.filters()) + how(settings, subscription));
+            RecordDecoder decoder = out.decoder(client);
             long printed = 0;
             while (printed < count && !interrupt.isWanted()) {
                 ReceivedMessage message = subscription.poll(Duration.ZERO);
@@ -34,7 +36,7 @@ final class MessageLoop implements SubscriptionListener {
                     message = subscription.poll(PATIENCE);
                 }
                 if (message != null && take.test(message)) {
-                    out.print(message);
+                    out.print(message, decoder);
                     printed++;
                 }
             }

@@ -2,9 +2,13 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.cli.schema.DecodeOption;
+import io.holdfast.cli.schema.RecordDecoder;
+import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ReceivedMessage;
 import io.holdfast.text.Printable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Prints messages in the form that its option chooses. */
@@ -22,16 +26,23 @@ final class MessagePrinter {
                     + " Default: text in a terminal, else raw.")
     Form form = Output.isTerminal() ? Form.text : Form.raw;
 
+    @Mixin
+    DecodeOption decode = new DecodeOption();
+
     private final RecordPrinter out = new RecordPrinter(RecordPrinter.Form.raw);
 
+    RecordDecoder decoder(HoldfastClient client) {
+        return decode.decoder(client, form == Form.raw);
+    }
+
     /** Prints a message, now or with {@link #flush}. */
-    void print(ReceivedMessage message) {
-        out.line(bytes(message, message.subject() + " "));
+    void print(ReceivedMessage message, RecordDecoder decoder) {
+        out.line(bytes(message, message.subject() + " ", decoder));
     }
 
     /** The subject of a reply is a random name, so the text leaves it out. */
-    void printReply(ReceivedMessage reply) {
-        out.line(bytes(reply, ""));
+    void printReply(ReceivedMessage reply, RecordDecoder decoder) {
+        out.line(bytes(reply, "", decoder));
         out.flush();
     }
 
@@ -39,11 +50,15 @@ final class MessagePrinter {
         out.flush();
     }
 
-    private byte @Nullable [] bytes(ReceivedMessage message, String label) {
+    private byte @Nullable [] bytes(ReceivedMessage message, String label, RecordDecoder decoder) {
         return switch (form) {
-            case text -> Printable.of(label + message.text()).getBytes(UTF_8);
-            case raw -> message.value();
-            case json -> RecordPrinter.json(RecordText.json(message));
+            case text -> {
+                byte[] value = decoder.readable(message.value());
+                yield Printable.of(value == null ? label : label + new String(value, UTF_8))
+                        .getBytes(UTF_8);
+            }
+            case raw -> decoder.readable(message.value());
+            case json -> RecordPrinter.json(decoder.json(message));
         };
     }
 }

@@ -31,7 +31,7 @@ public final class Output {
     }
 
     /** Whether a person reads the output. From Java 22 on, a process can have a console without a terminal. */
-    static boolean isTerminal() {
+    public static boolean isTerminal() {
         Console console = System.console();
         if (console == null || descriptor == null) {
             return false;

@@ -1,9 +1,11 @@
 package io.holdfast.cli;
 
 import io.holdfast.cli.input.InputDestination;
+import io.holdfast.cli.input.InputEncoders;
 import io.holdfast.cli.input.LineFailures;
 import io.holdfast.cli.input.RecordInput;
 import io.holdfast.cli.input.RecordInput.Entry;
+import io.holdfast.cli.schema.EncodeOptions;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Producer;
@@ -64,6 +66,9 @@ final class ProduceCommand implements Callable<Integer> {
 
     @Mixin
     InputOptions input = new InputOptions();
+
+    @Mixin
+    EncodeOptions schemas = new EncodeOptions();
 
     @Option(
             names = "--subject",
@@ -152,7 +157,7 @@ final class ProduceCommand implements Callable<Integer> {
             }
             try (Producer producer = client.newProducer(settings)) {
                 try {
-                    sendAll(records(in, producer), producer);
+                    sendAll(records(in, producer, schemas.encoders(client)), producer);
                 } catch (IOException e) {
                     unreadable = e; // the user also needs to know what became of the earlier lines
                 }
@@ -196,10 +201,13 @@ final class ProduceCommand implements Callable<Integer> {
         }
     }
 
-    private RecordInput records(InputStream in, Producer producer) throws IOException {
+    private RecordInput records(InputStream in, Producer producer, InputEncoders encoders) throws IOException {
         String source = file == null ? "the input" : file.toString();
         InputDestination to = new InputDestination(
-                topic, partition, () -> Math.min(InputDestination.RECORD_BYTES_MAX, producer.recordBytesMax(topic)));
+                topic,
+                partition,
+                () -> Math.min(InputDestination.RECORD_BYTES_MAX, producer.recordBytesMax(topic)),
+                encoders);
         return input.records(in, source, to, warning -> progress.done("warning: " + warning));
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.text.Printable;
 import java.io.ByteArrayOutputStream;
@@ -13,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Prints records, each with a newline after it: the value's bytes as they are, or a JSON object. */
+/** Prints records, each with a newline after it: the value, or a JSON object. */
 final class RecordPrinter {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int BUFFER_BYTES = 1 << 16;
@@ -41,8 +42,8 @@ final class RecordPrinter {
     }
 
     /** Prints a record, now or with {@link #flush}. */
-    void print(ReceivedRecord record) {
-        line(form == Form.json ? json(RecordText.json(record)) : record.value());
+    void print(ReceivedRecord record, RecordDecoder decoder) {
+        line(form == Form.json ? json(decoder.json(record)) : decoder.readable(record.value()));
     }
 
     /** Prints bytes and a newline, now or with {@link #flush}. */
@@ -78,13 +79,13 @@ final class RecordPrinter {
      * Prints records that will not be delivered again. A pipe accepts many records that its reader never reads. A write fails only after
      * the reader has ended. So the last record is written a moment after the others.
      */
-    void printForGood(List<ReceivedRecord> records) throws InterruptedException {
+    void printForGood(List<ReceivedRecord> records, RecordDecoder decoder) throws InterruptedException {
         for (int i = 0; i < records.size(); i++) {
             if (i > 0 && i == records.size() - 1 && !TO_FILE) {
                 flush();
                 Thread.sleep(printed < FIRST_RECORDS ? READER_FIRST_MS : READER_MS);
             }
-            print(records.get(i));
+            print(records.get(i), decoder);
         }
         flush();
         printed += records.size();

@@ -71,7 +71,7 @@ final class RequestCommand implements Callable<Integer> {
         }
         Message request = new Message(subject, null, value, headers, null, System.currentTimeMillis());
         try (HoldfastClient client = connect.connect()) {
-            out.printReply(client.subjects().request(request, timeout));
+            out.printReply(client.subjects().request(request, timeout), out.decoder(client));
         }
         return 0;
     }

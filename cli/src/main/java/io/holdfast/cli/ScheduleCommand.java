@@ -1,5 +1,7 @@
 package io.holdfast.cli;
 
+import io.holdfast.cli.schema.DecodeOption;
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.CancelResult;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -25,7 +27,8 @@ final class ScheduleCommand extends CommandGroup {
                             names = {"-n", "--count"},
                             defaultValue = "20",
                             description = "Stop after this many records. Default: ${DEFAULT-VALUE}.")
-                    int count) {
+                    int count,
+            @Mixin DecodeOption decode) {
         try (HoldfastClient client = connect.connect()) {
             List<ScheduledRecord> records = new ArrayList<>();
             ScheduledPage page;
@@ -35,13 +38,14 @@ final class ScheduleCommand extends CommandGroup {
                 records.addAll(page.records());
                 next = page.nextPage();
             } while (!next.isEmpty() && records.size() < count);
+            RecordDecoder decoder = decode.decoder(client);
             Table table = new Table("ID", "DELIVER AT", "KEY", "VALUE");
             for (ScheduledRecord record : records) {
                 table.row(
                         record.id(),
                         record.deliverAt(),
-                        RecordText.brief(record.record().key()),
-                        RecordText.brief(record.record().value()));
+                        RecordText.brief(decoder.readable(record.record().key())),
+                        RecordText.brief(decoder.readable(record.record().value())));
             }
             table.print();
             Output.line(

@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.cli.schema.DecodeOption;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.StreamState;
@@ -36,13 +37,16 @@ final class StreamCommand extends CommandGroup {
     int get(
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
-            @Parameters(paramLabel = "SUBJECT") String subject)
+            @Parameters(paramLabel = "SUBJECT") String subject,
+            @Mixin DecodeOption decode)
             throws IOException {
         try (HoldfastClient client = connect.connect()) {
             RecordPrinter printer = new RecordPrinter(RecordPrinter.Form.json);
-            printer.print(client.streams()
-                    .last(topic, subject)
-                    .orElseThrow(() -> new IOException(topic + " has no record of " + subject)));
+            printer.print(
+                    client.streams()
+                            .last(topic, subject)
+                            .orElseThrow(() -> new IOException(topic + " has no record of " + subject)),
+                    decode.decoder(client));
             printer.flush();
         }
         return 0;

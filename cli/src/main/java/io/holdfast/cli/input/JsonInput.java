@@ -128,7 +128,7 @@ public final class JsonInput implements RecordInput {
     }
 
     private ProducerRecord record(ObjectNode object, @Nullable Integer partition) {
-        Long timeMs = PrintedRecord.toHttp(object);
+        Long timeMs = PrintedRecord.toHttp(object, to.encoders());
         // The conversion makes several copies. Even Base64 has fewer than 2 characters for a byte.
         long characters = characters(object);
         if (characters > InputDestination.SMALL_BYTES

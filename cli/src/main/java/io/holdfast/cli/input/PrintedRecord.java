@@ -32,10 +32,12 @@ final class PrintedRecord {
      * @return the value of {@code time}, which has a wider range than the API's {@code eventTime}; null without one
      * @throws IllegalArgumentException if the object is not a record; the message says why
      */
-    static @Nullable Long toHttp(ObjectNode record) {
+    static @Nullable Long toHttp(ObjectNode record, InputEncoders encoders) {
         record.remove(IGNORED);
         renameBytes(record, "key");
         renameBytes(record, "value");
+        takeDecoded(record, "key", encoders.key() != null);
+        takeDecoded(record, "value", encoders.value() != null);
         if (record.hasNonNull("headers")) {
             headers(record.path("headers"));
         }
@@ -51,6 +53,22 @@ final class PrintedRecord {
         } catch (DateTimeException | ArithmeticException e) {
             record.set("eventTime", time); // the API knows more spellings, or explains the mistake
             return null;
+        }
+    }
+
+    /** A decoded record has each typed part twice. A schema encodes the JSON again; without one, the bytes count. */
+    private static void takeDecoded(ObjectNode record, String part, boolean hasSchema) {
+        record.remove(part + "_schema_id");
+        JsonNode json = record.remove(part + "_json");
+        if (json == null) {
+            return;
+        }
+        if (hasSchema) {
+            record.remove(part + "Base64");
+            record.put(part, json.toString());
+        } else if (!record.has(part) && !record.has(part + "Base64")) {
+            throw new IllegalArgumentException(
+                    "name a schema for the " + part + ": the line has only " + part + "_json");
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lines in a {@link LineForm}. Values are exact bytes, so the traces of an editor in them only cause a warning. A list of keys to delete
- * is text.
+ * is text, and so are values that a schema encodes.
  */
 public final class RawInput implements RecordInput {
     /** A byte order mark, or two ASCII characters. */
@@ -33,6 +33,7 @@ public final class RawInput implements RecordInput {
     private final InputLines lines;
     private final String name;
     private final LineForm form;
+    private final boolean isText;
     private final InputDestination to;
     private final Consumer<String> warnings;
     private final Set<String> warned = new HashSet<>();
@@ -40,9 +41,10 @@ public final class RawInput implements RecordInput {
     /** @param name of the input, for messages */
     public RawInput(InputStream in, String name, LineForm form, InputDestination to, Consumer<String> warnings)
             throws IOException {
+        isText = form.delete() || to.encoders().value() != null;
         // Separators are not part of the record.
         lines = new InputLines(
-                form.delete() ? TextEncoding.asUtf8(in, name) : in,
+                isText ? TextEncoding.asUtf8(in, name) : in,
                 () -> (long) to.recordBytesMax().getAsInt() + InputDestination.SMALL_BYTES);
         this.name = name;
         this.form = form;
@@ -56,7 +58,7 @@ public final class RawInput implements RecordInput {
         if (line == null) {
             return null;
         }
-        if (line.number() == 1 && line.bytes() != null && !form.delete()) {
+        if (line.number() == 1 && line.bytes() != null && !isText) {
             checkStart(line.bytes());
         }
         return Entry.of(line.number(), line.size(), () -> records(line));
@@ -84,11 +86,11 @@ public final class RawInput implements RecordInput {
         if (bytes == null) {
             throw new IllegalArgumentException(to.tooLarge("the line has " + line.size() + " bytes"));
         }
-        if (form.needsParts() && InputLines.isBlank(InputLines.text(bytes)) && !form.hasSeparator(bytes)) {
+        if ((isText || form.needsParts()) && InputLines.isBlank(InputLines.text(bytes)) && !form.hasSeparator(bytes)) {
             return List.of();
         }
         if (!form.delete()) {
-            return List.of(form.record(to, bytes));
+            return List.of(form.record(to, isText ? InputLines.text(bytes) : bytes));
         }
         ProducerRecord tombstone = form.record(to, InputLines.text(bytes));
         checkKey(line.number(), requireNonNull(tombstone.key()));

@@ -5,8 +5,9 @@ import io.holdfast.cli.Arguments;
 import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
-import io.holdfast.cli.RecordText;
 import io.holdfast.cli.Table;
+import io.holdfast.cli.schema.DecodeOption;
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.DeadLetterCounts;
 import io.holdfast.client.DeadLetters;
 import io.holdfast.client.HoldfastClient;
@@ -61,16 +62,17 @@ public final class DlqCommand extends CommandGroup {
                             description = "Stop after this many dead letters.")
                     @Nullable
                     Integer count,
-            @Mixin ReasonOptions reasons)
+            @Mixin ReasonOptions reasons,
+            @Mixin DecodeOption decode)
             throws IOException {
         long limit = limit(count);
         try (HoldfastClient client = connect.connect()) {
+            RecordDecoder decoder = decode.decoder(client);
             ObjectMapper json = new ObjectMapper();
             Iterator<DeadLetters.Letter> letters =
                     client.deadLetters(topic, group).stream(reasons.toFilter()).iterator();
             for (long shown = 0; shown < limit && letters.hasNext(); shown++) {
-                Output.line(
-                        json.writeValueAsString(RecordText.json(letters.next().record())));
+                Output.line(json.writeValueAsString(decoder.json(letters.next().record())));
             }
         }
         return 0;

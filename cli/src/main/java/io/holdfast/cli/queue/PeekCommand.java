@@ -9,6 +9,8 @@ import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.RecordText;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.TimeSpans;
+import io.holdfast.cli.schema.DecodeOption;
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ConnectedConsumer;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.PeekSettings;
@@ -73,6 +75,9 @@ public final class PeekCommand implements Callable<Integer> {
                     + " Default: ${DEFAULT-VALUE}.")
     OutputForm output = OutputForm.table;
 
+    @Mixin
+    DecodeOption decode = new DecodeOption();
+
     @Option(
             names = "--selector",
             paramLabel = "SQL",
@@ -94,16 +99,16 @@ public final class PeekCommand implements Callable<Integer> {
                 records.addAll(next.records());
                 page = next.nextPage();
             } while (!page.isEmpty() && records.size() < count);
-        }
-        if (output == OutputForm.json) {
-            printObjects(records);
-        } else {
-            printTable(records);
+            if (output == OutputForm.json) {
+                printObjects(records, decode.decoder(client));
+            } else {
+                printTable(records, decode.decoder(client));
+            }
         }
         return 0;
     }
 
-    private static void printTable(List<QueuedRecord> records) {
+    private static void printTable(List<QueuedRecord> records, RecordDecoder decoder) {
         Table table = new Table(
                 "RECORD", "STATE", "REMAINING", "DELIVERED", "FAILED", "MEMBER", "KEY", "VALUE", "LAST FAILURE");
         for (QueuedRecord queued : records) {
@@ -118,8 +123,8 @@ public final class PeekCommand implements Callable<Integer> {
                     holder == null
                             ? queued.member()
                             : holder.name() + "@" + holder.client().address(),
-                    RecordText.brief(record == null ? null : record.key()),
-                    RecordText.brief(record == null ? null : record.value()),
+                    RecordText.brief(record == null ? null : decoder.readable(record.key())),
+                    RecordText.brief(record == null ? null : decoder.readable(record.value())),
                     queued.lastFailure());
         }
         table.print();
@@ -136,12 +141,12 @@ public final class PeekCommand implements Callable<Integer> {
         return queued.phase().name().toLowerCase(Locale.ROOT);
     }
 
-    private static void printObjects(List<QueuedRecord> records) throws IOException {
+    private static void printObjects(List<QueuedRecord> records, RecordDecoder decoder) throws IOException {
         ObjectMapper json = new ObjectMapper();
         List<String> lines = new ArrayList<>();
         for (QueuedRecord queued : records) {
             @Nullable ReceivedRecord record = queued.record();
-            ObjectNode object = record == null ? json.createObjectNode() : RecordText.json(record);
+            ObjectNode object = record == null ? json.createObjectNode() : decoder.json(record);
             object.put("partition", queued.place().partition());
             object.put("offset", queued.place().offset());
             object.put("state", state(queued));

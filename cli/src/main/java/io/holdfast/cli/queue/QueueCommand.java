@@ -5,8 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.OutputException;
-import io.holdfast.cli.RecordText;
 import io.holdfast.cli.TimeSpans;
+import io.holdfast.cli.schema.DecodeOption;
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.DecisionResult;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -82,15 +83,17 @@ public final class QueueCommand extends QueueGroupCommand {
                             names = "--member",
                             defaultValue = "cli",
                             description = "Name of the member that leases the records. Default: ${DEFAULT-VALUE}.")
-                    String member)
+                    String member,
+            @Mixin DecodeOption decode)
             throws IOException {
         try (HoldfastClient client = connect.connect()) {
             QueueLeases queue = client.queueLeases(topic, group, member);
             List<QueueLeases.Leased> leased = queue.poll(count, wait, lease);
+            RecordDecoder decoder = decode.decoder(client);
             ObjectMapper json = new ObjectMapper();
             List<String> lines = new ArrayList<>();
             for (QueueLeases.Leased one : leased) {
-                ObjectNode object = RecordText.json(one.record());
+                ObjectNode object = decoder.json(one.record());
                 object.put("lease", one.lease().toString());
                 object.put("delivery", one.deliveryCount());
                 object.put("failures", one.failureCount());

@@ -9,6 +9,8 @@ import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.RecordText;
 import io.holdfast.cli.SubjectArguments;
 import io.holdfast.cli.Table;
+import io.holdfast.cli.schema.DecodeOption;
+import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.RetainedAdmin;
 import io.holdfast.client.RetainedMessage;
@@ -42,9 +44,11 @@ public final class RetainedCommand extends CommandGroup {
                             converter = SubjectArguments.Filter.class,
                             description = FILTER + " Default: all.")
                     String filter,
-            @Mixin Paging paging) {
+            @Mixin Paging paging,
+            @Mixin DecodeOption decode) {
         try (HoldfastClient client = connect.connect()) {
             RetainedAdmin retained = client.retained();
+            RecordDecoder decoder = decode.decoder(client);
             long printed = paging.print(
                     (token, max) -> {
                         RetainedPage page = paging.form == OutputForm.json
@@ -52,9 +56,9 @@ public final class RetainedCommand extends CommandGroup {
                                 : retained.list(filter, token, max, BRIEF_BYTES);
                         return new Paging.Page<>(page.messages(), page.nextPage());
                     },
-                    RetainedCommand::json,
+                    one -> json(one, decoder),
                     new Table("SUBJECT", "RETAINED AT", "BYTES", "VALUE"),
-                    RetainedCommand::cells);
+                    one -> cells(one, decoder));
             if (printed == 0) {
                 noteIfPath(filter);
             }
@@ -62,8 +66,8 @@ public final class RetainedCommand extends CommandGroup {
         return 0;
     }
 
-    private static JsonNode json(RetainedMessage one) {
-        ObjectNode object = RecordText.json(one.message())
+    private static JsonNode json(RetainedMessage one, RecordDecoder decoder) {
+        ObjectNode object = decoder.json(one.message())
                 .put("path", one.path())
                 .put("retain_time", one.retainTime().toString());
         return one.expireTime() == null
@@ -71,12 +75,14 @@ public final class RetainedCommand extends CommandGroup {
                 : object.put("expire_time", one.expireTime().toString());
     }
 
-    private static List<Object> cells(RetainedMessage one) {
+    private static List<Object> cells(RetainedMessage one, RecordDecoder decoder) {
+        byte[] value = one.message().value();
+        boolean isWhole = one.valueBytes() <= BRIEF_BYTES; // a part can look like a record with fewer fields
         return List.of(
                 one.message().subject(),
                 one.retainTime().truncatedTo(ChronoUnit.SECONDS),
                 one.valueBytes(),
-                RecordText.brief(one.message().value()));
+                RecordText.brief(isWhole ? decoder.readable(value) : value));
     }
 
     /** A filter of MQTT is a valid subject too, but matches nothing. */

@@ -1,0 +1,57 @@
+package io.holdfast.cli.input;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.node.schema.format.SchemaFraming;
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the keys and values of an input from JSON to typed bytes. An encoder is null if its part has no schema. It throws {@link
+ * IllegalArgumentException} for JSON that does not match.
+ */
+public record InputEncoders(
+        @Nullable Function<String, byte[]> key, @Nullable Function<String, byte[]> value) {
+    static final InputEncoders NONE = new InputEncoders(null, null);
+
+    /** If one record of a line does not match, the whole line fails. */
+    public RecordInput encode(RecordInput input) {
+        if (key == null && value == null) {
+            return input;
+        }
+        return () -> {
+            RecordInput.Entry entry = input.next();
+            return entry == null || entry.problem() != null
+                    ? entry
+                    : RecordInput.Entry.of(
+                            entry.line(),
+                            entry.bytes(),
+                            () -> entry.records().stream()
+                                    .map(this::encodeRecord)
+                                    .toList());
+        };
+    }
+
+    private ProducerRecord encodeRecord(ProducerRecord record) {
+        return new ProducerRecord(
+                record.topic(),
+                record.partition(),
+                encodePart(record.key(), key),
+                encodePart(record.value(), value),
+                record.headers(),
+                record.timestampMs());
+    }
+
+    private static byte @Nullable [] encodePart(byte @Nullable [] json, @Nullable Function<String, byte[]> encoder) {
+        if (json == null || encoder == null) {
+            return json;
+        }
+        if (SchemaFraming.id(ByteBuffer.wrap(json)) != 0) {
+            throw new IllegalArgumentException("it is encoded already: name no schema, or consume with --decode");
+        }
+        InputLines.checkText(json);
+        return encoder.apply(new String(json, UTF_8));
+    }
+}
