@@ -12,6 +12,8 @@ const ROUTES = [
   ['topics/*', 'topic'],
   ['topics/*/records', 'records'],
   ['topics/*/records/*', 'records'],
+  ['schemas', 'schemas'],
+  ['schemas/*/*', 'schema'],
   ['live', 'live'],
   ['live/*', 'live'],
   ['groups', 'groups'],
@@ -38,6 +40,7 @@ const ROUTES = [
 const SECTIONS = [
   ['', 'Overview', 'cluster'],
   ['topics', 'Topics'],
+  ['schemas', 'Schemas'],
   ['live', 'Live'],
   ['groups', 'Consumer groups'],
   ['queues', 'Queues'],

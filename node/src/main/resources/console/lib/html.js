@@ -6,6 +6,7 @@ import {
 import { html as litHtml, noChange } from '/webjars/lit-html/3.3.2/lit-html.js';
 import { byDirection, isPlain, printable } from './printable.js';
 
+export { until } from '/webjars/lit-html/3.3.2/directives/until.js';
 export { nothing, render } from '/webjars/lit-html/3.3.2/lit-html.js';
 
 /** Makes text printable where people read it, and isolates its direction. Links and the values of inputs keep their characters. */

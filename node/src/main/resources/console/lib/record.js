@@ -1,9 +1,16 @@
-import { html, nothing } from './html.js';
+import { decode } from './decoding.js';
+import { html, nothing, until } from './html.js';
 import { count, time } from './format.js';
 import { indented } from './json-text.js';
+import { schemaLink } from './schema.js';
 
 const HEX_BYTES_MAX = 4096;
 const TEXT_MAX = 100_000;
+const BRIEF_MAX = 300;
+const DECODED_TOGETHER = 250;
+
+/** Of each record, so that it is decoded only once. */
+const decodings = { key: new WeakMap(), value: new WeakMap() };
 
 /** @param {object} owner with a field in text or base64, as the API writes bytes */
 function contents(owner, field) {
@@ -14,13 +21,44 @@ function contents(owner, field) {
   return owner[field] === undefined || owner[field] === null ? undefined : new TextEncoder().encode(owner[field]);
 }
 
-/** A key, value or header in one line. */
-export function brief(owner, field) {
+/**
+ * @param {Object<string, any>} record
+ * @param {'key' | 'value'} field
+ * @returns {import('./decoding.js').Decoding | undefined} nothing if the field is not typed
+ */
+function decodingOf(record, field) {
+  const beginsWithZero = record[field]?.startsWith('\0') || record[`${field}Base64`]?.startsWith('A');
+  if (beginsWithZero && !decodings[field].has(record)) {
+    decodings[field].set(record, decode(contents(record, field)));
+  }
+  return decodings[field].get(record);
+}
+
+/**
+ * @param {import('./decoding.js').Decoding | undefined} decoding
+ * @param {unknown} raw shown while there is no result
+ * @param {(result: import('./decoding.js').Decoded) => unknown} view
+ */
+function whenDecoded(decoding, raw, view) {
+  if (decoding === undefined) {
+    return raw;
+  }
+  return decoding.result ? view(decoding.result) : html`${until(decoding.done.then((result) => html`${view(result)}`), html`${raw}`)}`;
+}
+
+/** A whole key or value in one line. @param {object} record @param {'key' | 'value'} field */
+export function brief(record, field) {
+  const raw = briefRaw(record, field);
+  return whenDecoded(decodingOf(record, field), raw, ({ json }) => json.slice(0, BRIEF_MAX) || raw);
+}
+
+/** Like `brief`, without decoding. The beginning of a typed value can look like one with fewer fields. */
+export function briefRaw(owner, field) {
   const text = owner[field];
   if (text === undefined || text === null) {
     return owner[`${field}Base64`] === undefined ? html`<span class="muted">none</span>` : html`<span class="muted">${contents(owner, field).length} bytes</span>`;
   }
-  return text === '' ? html`<span class="muted">empty</span>` : text.slice(0, 300);
+  return text === '' ? html`<span class="muted">empty</span>` : text.slice(0, BRIEF_MAX);
 }
 
 /** @param {'text' | 'json' | 'hex'} form */
@@ -37,6 +75,16 @@ export function whole(owner, field, form) {
     ? html`<p class="muted">Only the beginning of ${count(bytes.length)} bytes is shown.</p>` : nothing}`;
 }
 
+/** @param {object} record @param {'key' | 'value'} field @param {'text' | 'json' | 'hex'} form */
+function wholeDecoded(record, field, form) {
+  const raw = whole(record, field, form);
+  return form === 'hex' ? raw : whenDecoded(decodingOf(record, field), raw, (result) => (result.json
+    ? html`${whole(result, 'json', 'json')}
+      <p class="muted">Decoded with schema ${result.id}: ${schemaLink(result)}</p>
+      <details><summary>Stored bytes</summary>${whole(record, field, 'hex')}</details>`
+    : html`${raw}<p class="muted">These bytes begin like a typed record, but are not decoded: ${result.error}</p>`));
+}
+
 /** As hexdump writes it: position, bytes, characters. */
 function hex(bytes) {
   const lines = [];
@@ -50,6 +98,22 @@ function hex(bytes) {
 }
 
 /**
+ * Lets `matches` find text in the JSON of these records too. Fails if the node does not answer.
+ * @param {{record: object}[]} records
+ */
+export async function decodeAll(records) {
+  for (let i = 0; i < records.length; i += DECODED_TOGETHER) {
+    const started = records.slice(i, i + DECODED_TOGETHER).flatMap(({ record }) => [decodingOf(record, 'key'), decodingOf(record, 'value')]);
+    for (const decoding of started.filter(Boolean)) {
+      await decoding.done;
+      if (decoding.failure) {
+        throw decoding.failure;
+      }
+    }
+  }
+}
+
+/**
  * Whether a text occurs in the key, the value, the message id or a header, also between bytes that are not text.
  * @param {{record: any}} stored
  * @param {string} text in lower case
@@ -58,6 +122,7 @@ export function matches({ record }, text) {
   const has = (owner, field) => (owner[`${field}Base64`] === undefined ? owner[field] ?? '' : new TextDecoder().decode(contents(owner, field)))
     .toLowerCase().includes(text);
   return has(record, 'key') || has(record, 'value') || has(record, 'messageId')
+    || Object.values(decodings).some((known) => has(known.get(record)?.result ?? {}, 'json'))
     || record.headers.some((header) => has(header, 'name') || has(header, 'value'));
 }
 
@@ -66,8 +131,8 @@ export const details = ({ record }, form) => html`
   <dl>
     ${record.subject ? html`<dt>Subject</dt><dd><pre>${record.subject}</pre></dd>` : nothing}
     ${record.replyTo ? html`<dt>Reply to</dt><dd><pre>${record.replyTo}</pre></dd>` : nothing}
-    <dt>Key</dt><dd>${whole(record, 'key', form)}</dd>
-    <dt>Value</dt><dd>${whole(record, 'value', form)}</dd>
+    <dt>Key</dt><dd>${wholeDecoded(record, 'key', form)}</dd>
+    <dt>Value</dt><dd>${wholeDecoded(record, 'value', form)}</dd>
     ${record.headers.map((header) => html`<dt>${header.name}</dt><dd>${whole(header, 'value', form)}</dd>`)}
     ${record.eventTime ? html`<dt>Event time</dt><dd>${time(record.eventTime)}</dd>` : nothing}
   </dl>`;

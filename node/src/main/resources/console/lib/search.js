@@ -1,7 +1,7 @@
 // @ts-check
 import { explain } from './page.js';
 import { rangesOf, read } from './ranges.js';
-import { matches } from './record.js';
+import { decodeAll, matches } from './record.js';
 
 /** The search stops after this many matches, until it is resumed. */
 const PORTION = 100;
@@ -77,6 +77,7 @@ export class Search {
     for (const range of this.#ranges) {
       while (range.from < range.until) {
         const { records, next } = await read(range, signal);
+        await decodeAll(records);
         signal.throwIfAborted();
         for (const record of records) {
           this.looked++;

@@ -6,7 +6,7 @@ import { count, counted, moment, percent } from '../lib/format.js';
 import { html, nothing, repeat } from '../lib/html.js';
 import { LAST, LastAndNew } from '../lib/last-and-new.js';
 import { produce } from '../lib/produce.js';
-import { brief, details, matches } from '../lib/record.js';
+import { brief, decodeAll, details, matches } from '../lib/record.js';
 import { Search } from '../lib/search.js';
 import { bar, empty } from '../lib/table.js';
 import { produceHint } from '../lib/topic-settings.js';
@@ -36,26 +36,37 @@ export default function open(page) {
   let form = 'text';
   let notes = [];
   let may = {};
+  /** Keeps new records in order while they are decoded for the filter. */
+  let decoded = Promise.resolve();
   const opened = new Set();
 
   const isSearch = () => source instanceof Search;
   const isLive = () => !isSearch() && (choice === 'last' || choice === 'latest');
   const note = (message) => {
-    notes.push(message);
+    notes = [...new Set([...notes, message])];
+    page.draw();
+  };
+  const add = (record) => {
+    looked++;
+    if (!filter || matches(record, filter)) {
+      found++;
+      records.push(record);
+      records = records.slice(-SHOWN_MAX);
+      if (--untilPause <= 0) {
+        source.pause();
+      }
+    }
     page.draw();
   };
   const listener = {
     record(record) {
-      looked++;
-      if (!filter || matches(record, filter)) {
-        found++;
-        records.push(record);
-        records = records.slice(-SHOWN_MAX);
-        if (--untilPause <= 0) {
-          source.pause();
-        }
+      if (filter && !isSearch()) {
+        const { signal } = loading;
+        const own = decodeAll([record]).catch((failure) => note(`Some records were searched only as bytes. ${failure.message}`));
+        decoded = Promise.all([decoded, own]).then(() => signal.aborted || add(record));
+      } else {
+        add(record);
       }
-      page.draw();
     },
     deleted: ({ partition, from, to }) =>
       note(`Offsets ${from} to ${BigInt(to) - 1n} of partition ${partition} were deleted before they could be shown.`),

@@ -7,7 +7,7 @@ import { bytes, moment, time } from '../lib/format.js';
 import { html, nothing, repeat } from '../lib/html.js';
 import { explain } from '../lib/page.js';
 import { Paged } from '../lib/paged.js';
-import { brief, details } from '../lib/record.js';
+import { brief, briefRaw, details } from '../lib/record.js';
 import { empty } from '../lib/table.js';
 
 /**
@@ -85,8 +85,11 @@ export default function open(page) {
 
 /** A text that was cut inside a character arrives as bytes. @param {Retained} one */
 function beginning({ record, valueBytes }) {
-  if (record.valueBase64 === undefined || Number(valueBytes) <= BRIEF_BYTES) {
+  if (Number(valueBytes) <= BRIEF_BYTES) {
     return brief(record, 'value');
+  }
+  if (record.valueBase64 === undefined) {
+    return briefRaw(record, 'value');
   }
   const cut = Uint8Array.from(atob(record.valueBase64), (character) => character.charCodeAt(0));
   const text = new TextDecoder().decode(cut, { stream: true });

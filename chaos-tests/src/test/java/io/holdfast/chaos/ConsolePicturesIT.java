@@ -2,10 +2,17 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.SchemaDefinition;
+import io.holdfast.client.SchemaFormat;
+import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.node.schema.format.avro.AvroSchema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +37,34 @@ class ConsolePicturesIT extends SharedCluster {
     @BeforeAll
     static void start() throws IOException {
         share(List.of());
+    }
+
+    @Test
+    void shouldShowADecodedRecord() throws IOException {
+        Path folder = Files.createDirectories(Path.of(System.getProperty("holdfast.pictures")));
+        String text = """
+                {"type": "record", "name": "Sale", "fields": [{"name": "id", "type": "long"}, {"name": "item", "type": "string"}]}""";
+        int id = client.schemas()
+                .register("sales-value", SchemaDefinition.of(SchemaFormat.AVRO, text))
+                .id();
+        client.topics().create("sales", 1, 1);
+        try (Producer producer = client.newProducer()) {
+            for (String json : List.of("{\"id\": 1001, \"item\": \"lamp\"}", "{\"id\": 1002, \"item\": \"desk\"}")) {
+                byte[] payload = AvroSchema.parse(text, Map.of()).encode(json, "");
+                producer.send(ProducerRecord.of("sales", null, SchemaFraming.frame(id, payload)))
+                        .join();
+            }
+        }
+        try (Browser browser = Browser.open(cluster.httpUrl(1))) {
+            browser.resize(WIDE, 820);
+            browser.go("topics/sales/records");
+            browser.see("\"lamp\"");
+            browser.run("document.querySelector('.records li:last-child button').click()");
+            browser.see("Stored bytes");
+            browser.run("document.querySelector('summary').click()");
+            browser.picture(folder.resolve("console-decoded.png"));
+        }
+        client.topics().delete("sales");
     }
 
     @Test

@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.SchemaDefinition;
+import io.holdfast.client.SchemaFormat;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.node.schema.format.ParsedSchema;
+import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.node.schema.format.avro.AvroSchema;
 import io.holdfast.record.DeclaredNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +96,56 @@ class ConsoleValuesIT extends HealthyCluster {
         }
         assertThat(CommandLineRun.run(0, "cluster", "events", "-a", cluster.address(1)))
                 .contains("topic 'a b\\u202ec' was created");
+    }
+
+    @Test
+    void shouldDecodeRecordsAndCompareTheirSchemas() throws IOException {
+        String first = """
+                {"type": "record", "name": "Item", "fields": [{"name": "serial", "type": "long"}, {"name": "note", "type": "string"}]}""";
+        String second = first.replace("\"long\"", "\"long\", \"doc\": \"<i>new</i>\"");
+        client.schemas().register("items/<b>", SchemaDefinition.of(SchemaFormat.AVRO, first));
+        int id = client.schemas()
+                .register("items/<b>", SchemaDefinition.of(SchemaFormat.AVRO, second))
+                .id();
+        ParsedSchema schema = AvroSchema.parse(second, Map.of());
+        String json = "{\"serial\":9007199254740993,\"note\":\"<b>\\u202e\"}";
+        client.topics().create("items", 1, 1);
+        try (Producer producer = client.newProducer()) {
+            byte[] overHalfAnAnswer =
+                    schema.encode("{\"serial\":740993,\"note\":\"" + "\\u0001".repeat(90_000) + "\"}", "");
+            byte[] validAsText = schema.encode("{\"serial\":1,\"note\":\"a\"}", "");
+            for (byte[] payload : List.of(
+                    schema.encode(json, ""), validAsText, new byte[] {-1}, overHalfAnAnswer, overHalfAnAnswer)) {
+                producer.send(ProducerRecord.of("items", null, SchemaFraming.frame(id, payload)))
+                        .join();
+            }
+        }
+
+        try (Browser browser = Browser.open(cluster.httpUrl(1))) {
+            browser.go("topics/items/records");
+            browser.see(json);
+            browser.see("{\"serial\":1,");
+            browser.see("6 bytes");
+            browser.type("find", "740993");
+            browser.see("3 matches in 5 records");
+
+            browser.go("record/items/0/2");
+            browser.see("are not decoded");
+            browser.go("record/items/0/0");
+            browser.see("\"serial\": 9007199254740993");
+            browser.run("document.querySelector('summary').click()");
+            browser.see("000000  00 00 00 00 02");
+
+            browser.click("items/<b>, version 2");
+            browser.see("Differences");
+            assertThat(String.join("", browser.texts(".diff ins")))
+                    .contains("<i>new</i>")
+                    .doesNotContain("note");
+            browser.go("schemas");
+            browser.see("Latest version");
+            assertThat(browser.texts("td")).containsExactly("items/<b>", "2", "2", "Avro", "active");
+            assertThat(browser.errors()).isEmpty();
+        }
     }
 
     private static TopicConfig config() {
