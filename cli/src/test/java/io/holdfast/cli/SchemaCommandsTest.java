@@ -1,0 +1,187 @@
+package io.holdfast.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.SchemaDefinition;
+import io.holdfast.client.SchemaFormat;
+import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.testing.EmbeddedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Schemas and typed records on the command line. */
+class SchemaCommandsTest {
+    private static final String AVRO = """
+            {"type": "record", "name": "Item", "fields": [
+              {"name": "id", "type": "long"}, {"name": "name", "type": "string"}]}
+            """;
+    private static final String ITEM = "{\"id\":9007199254740993,\"name\":\"café\"}";
+    private static final Pattern DOCUMENTED_FILE =
+            Pattern.compile("`([\\w.-]+)`:\n\n```\\w*\n(.*?)```", Pattern.DOTALL);
+
+    @TempDir
+    static Path folder;
+
+    private static EmbeddedNode node;
+    private static HoldfastClient client;
+    private static int itemId;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = EmbeddedNode.start();
+        client = node.connect();
+        itemId = client.schemas()
+                .register("item", SchemaDefinition.of(SchemaFormat.AVRO, AVRO))
+                .id();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        client.close();
+        node.close();
+    }
+
+    @Test
+    void shouldRunTheCommandsOfTheManual() throws IOException {
+        String page = Files.readString(Path.of("../docs/guide/schemas.md"));
+        for (MatchResult file : DOCUMENTED_FILE.matcher(page).results().toList()) {
+            page = page.replace(
+                    " " + file.group(1), " '" + Files.writeString(folder.resolve(file.group(1)), file.group(2)) + "'");
+        }
+        StringBuilder printed = new StringBuilder();
+        for (String line :
+                page.lines().filter(one -> one.startsWith("    holdfast ")).toList()) {
+            printed.append(ShellLine.of(line).with("-a", node.address()).run(line.contains("# no:") ? 1 : 0));
+        }
+        assertThat(printed).contains("{\"id\":1001,\"item\":\"lamp\"}", "currency", "permanently");
+    }
+
+    @Test
+    void shouldRegisterAFileAsEditorsSaveIt() throws IOException {
+        for (byte[] saved : List.of(
+                ("\uFEFF" + AVRO).getBytes(UTF_8), AVRO.replace("\n", "\r\n").getBytes(UTF_16))) {
+            Path file = Files.write(folder.resolve("Item.AVSC"), saved);
+            assertThat(output("", "schema register item '" + file + "' -o json"))
+                    .contains("\"version\":1,\"id\":" + itemId + ",");
+        }
+        assertThat(output(output("", "schema show item"), "schema register item - --format avro -o json"))
+                .contains("\"version\":1,");
+        assertThat(client.schemas()
+                        .lookUp("item", SchemaDefinition.of(SchemaFormat.AVRO, AVRO))
+                        .id())
+                .isEqualTo(itemId);
+    }
+
+    @Test
+    void shouldExplainMistakes() {
+        String changed = AVRO.replace("long", "boolean");
+        assertThat(error(1, changed, "schema register item - --format avro")).contains("id", "boolean");
+        assertThat(new String(
+                        run(1, changed.getBytes(UTF_8), "schema check item - --format avro -o json")
+                                .out(),
+                        UTF_8))
+                .contains("\"field\":\"id\"");
+        assertThat(error(2, AVRO, "schema register item -")).contains("give --format");
+        assertThat(error(2, AVRO, "schema register item - --format avro --reference x"))
+                .contains("NAME=SUBJECT");
+        assertThat(error(2, "", "schema show")).contains("either a subject or --id");
+        assertThat(error(2, "", "schema config '' --compatibility none")).contains("it is empty");
+        assertThat(error(1, ITEM, "produce any --schema unknown")).contains("unknown");
+        assertThat(error(2, ITEM, "produce any --schema-version 1")).contains("need --schema");
+    }
+
+    @Test
+    void shouldEncodeGoodLinesAndNameTheFieldOfOthers() {
+        client.topics().create("lines", 1, 1);
+        byte[] saved = (ITEM + "\r\n\r\n{\"id\": true, \"name\": \"\"}\r\n" + ITEM).getBytes(UTF_16);
+
+        assertThat(run(1, saved, "produce lines --schema item").err())
+                .containsPattern("1 records failed.*line 3: .*\\bid\\b");
+
+        assertThat(output("", "consume lines --decode").lines()).containsExactly(ITEM, ITEM);
+        assertThat(output("", "consume lines --decode --queue workers -n 1")).isEqualTo(ITEM + "\n");
+        assertThat(output("", "queue peek lines workers --decode")).contains(ITEM);
+        assertThat(output("", "queue poll lines workers --decode --wait 30s")).contains("\"value_json\":" + ITEM);
+        assertThat(output("", "consume lines")).startsWith("\0");
+        assertThat(output("", "consume lines -o json")).doesNotContain("value_json");
+    }
+
+    @Test
+    void shouldEncodeKeysAndAChosenMessage() {
+        client.topics().create("pairs", 1, 1);
+        output("{\"type\": \"string\"}", "schema register pairs-key - --format json");
+        output(
+                "syntax = \"proto3\"; message A {} message B { int32 n = 1; }",
+                "schema register pairs-value - --format protobuf");
+
+        output(
+                "\"k\"={\"n\": 7}",
+                "produce pairs --key-separator = --key-schema pairs-key --schema pairs-value --schema-message B");
+        output("\"k\"", "produce pairs --delete --key-schema pairs-key");
+
+        assertThat(output("", "consume pairs -o json --decode").lines())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("\"key_json\":\"k\"", "\"value_json\":{\"n\":7}"),
+                        second -> assertThat(second).contains("\"key_json\":\"k\"", "\"value\":null"));
+    }
+
+    @Test
+    void shouldKeepEveryByteOfRecordsThatOnlyLookTyped() {
+        List.of("mixed", "copy").forEach(topic -> client.topics().create(topic, 1, 1));
+        try (Producer producer = client.newProducer()) {
+            for (byte[] value : List.of(
+                    new byte[] {0, 1},
+                    SchemaFraming.frame(9999, new byte[] {-1}),
+                    SchemaFraming.frame(itemId, new byte[] {2}),
+                    SchemaFraming.frame(itemId, new byte[] {2, 0, 0}))) {
+                producer.send(ProducerRecord.of("mixed", null, value)).join();
+            }
+        }
+        CommandRun decoded = run(0, new byte[0], "consume mixed --decode");
+        assertThat(decoded.out()).isEqualTo(values("mixed"));
+        assertThat(decoded.err()).hasLineCount(2).contains("schema id 9999");
+
+        output(ITEM, "produce mixed --schema item");
+        output(output("", "consume mixed -o json --decode"), "produce copy -i json");
+        assertThat(values("copy")).isEqualTo(values("mixed"));
+
+        String edited = output("", "consume mixed -o json --decode --from @4").replace("café", "tea");
+        output(edited, "produce copy -i json --schema item");
+        assertThat(output("", "consume copy --decode --from @5")).isEqualTo(ITEM.replace("café", "tea") + "\n");
+        assertThat(error(1, "{\"value_json\": " + ITEM + "}", "produce copy -i json"))
+                .contains("name a schema for the value");
+    }
+
+    private static byte[] values(String topic) {
+        return run(0, new byte[0], "consume " + topic).out();
+    }
+
+    private static String output(String input, String command) {
+        return new String(run(0, input.getBytes(UTF_8), command).out(), UTF_8);
+    }
+
+    private static String error(int code, String input, String command) {
+        return run(code, input.getBytes(UTF_8), command).err();
+    }
+
+    private static CommandRun run(int code, byte[] input, String command) {
+        List<String> arguments =
+                ShellLine.of("holdfast " + command).with("-a", node.address()).arguments();
+        CommandRun run = CommandRun.withInput(input, arguments.toArray(String[]::new));
+        assertThat(run.code()).as("%s%n%s", command, run.err()).isEqualTo(code);
+        return run;
+    }
+}
