@@ -21,6 +21,7 @@ import io.holdfast.v1.ExportedSession;
 import io.holdfast.v1.ListRetainedRequest;
 import io.holdfast.v1.ListRetainedResponse;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.MergeSchemasRequest;
 import io.holdfast.v1.PlacedBatch;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
@@ -33,6 +34,7 @@ import io.holdfast.v1.RestoreRetainedRequest;
 import io.holdfast.v1.RestoreSessionsRequest;
 import io.holdfast.v1.RestoreSnapshotRequest;
 import io.holdfast.v1.RetainedServiceGrpc;
+import io.holdfast.v1.SchemaServiceGrpc;
 import io.holdfast.v1.SeekQueueGroupRequest;
 import io.holdfast.v1.SessionServiceGrpc;
 import io.holdfast.v1.SnapshotPartition;
@@ -71,6 +73,19 @@ public final class BackupAdmin {
     /** The names, labels and options that the clients of Google Pub/Sub have set. */
     public ProjectBackups projects() {
         return new ProjectBackups(calls);
+    }
+
+    /**
+     * Adds rows of another schema registry to that of the cluster. It can be repeated.
+     *
+     * @param rows at most 128 values of records of the topic {@code holdfast-schemas}, each after those that it needs
+     * @throws HoldfastException SCHEMA_CONFLICT if an id or a version has another schema
+     */
+    public void mergeSchemas(List<byte[]> rows) {
+        MergeSchemasRequest request = MergeSchemasRequest.newBuilder()
+                .addAllRows(rows.stream().map(UnsafeByteOperations::unsafeWrap).toList())
+                .build();
+        calls.repeat(SchemaServiceGrpc::newBlockingStub, service -> service.mergeSchemas(request));
     }
 
     /** Positions and ends that fit together. */

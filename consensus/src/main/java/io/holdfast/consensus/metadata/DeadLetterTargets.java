@@ -48,7 +48,7 @@ public final class DeadLetterTargets {
     }
 
     private static @Nullable String obstacle(TopicRow topic) {
-        if (Topics.isSystem(topic.getName())) {
+        if (Topics.isOfNodes(topic)) {
             return "is a system topic";
         }
         if (topic.getEntry().getDeleted()) {

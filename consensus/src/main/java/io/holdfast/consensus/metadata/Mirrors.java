@@ -56,8 +56,14 @@ public final class Mirrors {
                                 && other.getSource().startsWith(cluster));
     }
 
-    /** @throws Refusal TOPIC_READ_ONLY */
+    /** @throws Refusal TOPIC_READ_ONLY unless clients may change the topic's records and settings */
     public static void checkWritable(@Nullable TopicRow topic) {
+        SchemaTopic.checkOther(topic);
+        checkPromoted(topic);
+    }
+
+    /** @throws Refusal TOPIC_READ_ONLY */
+    public static void checkPromoted(@Nullable TopicRow topic) {
         if (topic != null && isReadOnly(topic)) {
             throw Refusal.readOnly("topic '" + topic.getName() + "'");
         }

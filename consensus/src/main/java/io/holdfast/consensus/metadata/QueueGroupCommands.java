@@ -34,6 +34,9 @@ final class QueueGroupCommands {
     }
 
     MetadataImage create(CreateGroupCommand command) {
+        if (SchemaTopic.refuses(image, image.topic(command.getTopic()), context)) { // a queue can delete its topic
+            return image;
+        }
         TopicRow topic = image.topic(command.getTopic());
         if (topic == null) {
             context.refuse(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);

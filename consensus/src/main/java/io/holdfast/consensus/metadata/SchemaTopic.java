@@ -36,6 +36,15 @@ public final class SchemaTopic {
         return name.equals(NAME) && kafkaSettings.containsKey(MARK);
     }
 
+    /** Refuses a command that concerns the registry's topic. */
+    static boolean refuses(MetadataImage image, @Nullable TopicRow topic, CommandContext context) {
+        boolean isRefused = isRegistry(topic) && image.supports(FeatureLevel.FOURTH);
+        if (isRefused) {
+            context.refuse(RESERVED);
+        }
+        return isRefused;
+    }
+
     /** @throws Refusal TOPIC_READ_ONLY if the topic is the registry's */
     public static void checkOther(@Nullable TopicRow topic) {
         if (isRegistry(topic)) {

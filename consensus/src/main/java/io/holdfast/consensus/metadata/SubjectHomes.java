@@ -113,7 +113,7 @@ public final class SubjectHomes {
         TopicRow topic = topics.get(name);
         return topic == null
                         || topic.getDeadLettersOf() != 0
-                        || Topics.isSystem(name)
+                        || Topics.isOfNodes(topic)
                         || (topic.getConfig().hasStream() && storesSubjects(topic))
                 ? null
                 : new Home(topic, true);

@@ -141,6 +141,9 @@ final class TopicCommands {
 
     private MetadataImage delete(DeleteTopicCommand command) {
         TopicRow topic = image.topic(command.getName());
+        if (!Mirrors.isReadOnly(topic) && SchemaTopic.refuses(image, topic, context)) {
+            return image;
+        }
         if (topic == null
                 || !command.getKeepForGroups()
                 || image.groups().of(topic.getName()).isEmpty()) {

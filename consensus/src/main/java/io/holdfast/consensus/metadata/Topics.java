@@ -87,6 +87,11 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
         return name.equals(CONSUMER_GROUPS) || name.startsWith(RESERVED);
     }
 
+    /** Whether the topic holds state of the cluster, so that no message is routed to it or from it. */
+    static boolean isOfNodes(TopicRow topic) {
+        return isSystem(topic.getName()) || SchemaTopic.isRegistry(topic);
+    }
+
     /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}, for the relay, or for {@link BackupHolds}. */
     public static boolean isDraining(String name) {
         return name.startsWith(DRAINING);

@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.FollowSourceCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -75,6 +76,9 @@ public final class MirrorTopics {
         TopicDefinition definition = request.getDefinition();
         TopicConfig config = definition.getConfig();
         Limits limits = node.config().limits();
+        if (SchemaTopic.isRegistry(request.getTopic(), config.getKafkaSettingsMap())) {
+            FeatureLevel.require(image, FeatureLevel.FOURTH, "the schema registry");
+        }
         TopicSubjects.checkFilters(config, definition.getDeadLetters());
         if (present != null && present.getConfig().getPartitioner() != config.getPartitioner()) {
             throw Refusal.invalid(
@@ -90,7 +94,7 @@ public final class MirrorTopics {
             StreamSettings.checkNew(request.getTopic(), definition.getDeadLetters() || definition.hasEntry());
         }
         CreateTopicCommand placed = present == null
-                ? TopicPlan.plan(
+                ? TopicPlan.planOwn(
                         image,
                         node.metadata().voters(),
                         node.state()::isDown,

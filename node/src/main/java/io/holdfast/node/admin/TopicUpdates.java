@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
@@ -112,6 +113,10 @@ final class TopicUpdates {
                 .build()
                 .equals(TopicOperations.toApi(topic).getConfig())) {
             Mirrors.checkWritable(topic);
+        }
+        if (request.hasEntry() || !SchemaTopic.isRegistry(topic)) {
+            // The registry's topic joins no project, and a user's topic does not get its mark.
+            SchemaTopic.checkOther(topic.toBuilder().setConfig(wanted).build());
         }
         if (wanted.getReplicas() != topic.getReplicas()) {
             TopicPlan.checkReplicas(wanted.getReplicas(), image);

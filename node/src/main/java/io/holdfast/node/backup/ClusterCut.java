@@ -3,6 +3,7 @@ package io.holdfast.node.backup;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.metadata.TopicSplits;
@@ -46,6 +47,7 @@ import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one cut, while no transaction commits: first all positions, then the metadata, then all ends. A result is stored before its input is
@@ -59,6 +61,7 @@ final class ClusterCut {
     private final PartitionCuts partitions;
     private final Map<GroupId, CutPositionsResponse> positions = new ConcurrentHashMap<>();
     private final Map<GroupId, CutEndResponse> ends = new ConcurrentHashMap<>();
+    private volatile @Nullable TopicRow registry;
 
     ClusterCut(NodeContext node, PartitionCuts partitions) {
         this.node = node;
@@ -77,7 +80,9 @@ final class ClusterCut {
                         () -> metadata()
                                 .thenCompose(this::readPositions)
                                 .thenCompose(ok -> metadata())
-                                .thenCompose(image -> readEnds(image).thenApply(ok -> image)))
+                                .thenCompose(image -> readEnds(image)
+                                        .thenCompose(ok -> readRegistryEnd())
+                                        .thenApply(ok -> image)))
                 .thenApplyAsync(this::response, node.executor());
     }
 
@@ -104,6 +109,7 @@ final class ClusterCut {
     /** Those of users, and the deleted ones whose dead letters wait, or whose records may wait for bound queues. */
     private static List<TopicRow> topics(MetadataImage image) {
         return image.topics().values().stream()
+                .filter(topic -> !SchemaTopic.isRegistry(topic))
                 .filter(topic -> topic.hasDeletedHome() || isKept(image, topic))
                 .toList();
     }
@@ -135,13 +141,26 @@ final class ClusterCut {
                         : SubjectHomes.storesSubjects(topic) ? 1 : 2)));
         CompletableFuture<?> done = CompletableFuture.completedFuture(null);
         for (List<TopicRow> round : rounds.values()) {
-            done = done.thenCompose(ok -> forEachPartition(
-                    round.stream(),
-                    (context, partition) -> partitions
-                            .end(context, endRequest(image, partition))
-                            .thenAccept(answer -> ends.put(partition, answer))));
+            done = done.thenCompose(ok -> readEnds(image, round.stream()));
         }
         return done;
+    }
+
+    private CompletableFuture<?> readEnds(MetadataImage image, Stream<TopicRow> topics) {
+        return forEachPartition(
+                topics,
+                (context, partition) -> partitions
+                        .end(context, endRequest(image, partition))
+                        .thenAccept(answer -> ends.put(partition, answer)));
+    }
+
+    /** A schema is registered before its records are written. The first one creates the topic, so the metadata are read again. */
+    private CompletableFuture<?> readRegistryEnd() {
+        return metadata().thenCompose(image -> {
+            TopicRow topic = image.topic(SchemaTopic.NAME);
+            registry = SchemaTopic.isRegistry(topic) ? topic : null;
+            return readEnds(image, Stream.ofNullable(registry));
+        });
     }
 
     private CutEndRequest endRequest(MetadataImage image, GroupId partition) {
@@ -174,7 +193,7 @@ final class ClusterCut {
     private TakeCutResponse response(MetadataImage image) {
         TakeCutResponse.Builder response =
                 TakeCutResponse.newBuilder().setHeader(node.headers().header());
-        topics(image).stream()
+        Stream.concat(topics(image).stream(), Stream.ofNullable(registry))
                 .filter(topic -> isKept(image, topic)
                         || EachPartition.of(topic)
                                 .anyMatch(partition ->

@@ -4,6 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -113,7 +114,7 @@ public final class AppendValidator {
         int size = sum(parts, RecordBatch::sizeInBytes);
         CompletableFuture<AppendResult> result;
         try {
-            PartitionReplica replica = leader(group);
+            PartitionReplica replica = leader(group, terms.expectedOffset() != null);
             List<BatchAppend> appends = appends(parts, sequence, terms);
             if (terms.dueMs() != null
                     && replica.schedule().bytes() >= limits.scheduledBytesMax()
@@ -178,7 +179,7 @@ public final class AppendValidator {
     /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
-        return leader(group)
+        return leader(group, false)
                 .commands()
                 .restore(skipFrom, firstOffset, appendMs, batches, state.image().supports(FeatureLevel.THIRD));
     }
@@ -194,8 +195,16 @@ public final class AppendValidator {
     /** The local replica. Fails if it does not lead, the disk is nearly full, or the topic is read-only. */
     PartitionReplica leader(GroupId group) {
         PartitionReplica replica = leaderWithSpace(group);
-        Mirrors.checkWritable(state.image().topic(group.topicId()));
+        Mirrors.checkPromoted(state.image().topic(group.topicId()));
         return replica;
+    }
+
+    /** @param mayBeRegistry a batch of the registry comes from a node and has an expected offset. What a node sends for clients has none */
+    private PartitionReplica leader(GroupId group, boolean mayBeRegistry) {
+        if (!mayBeRegistry) {
+            SchemaTopic.checkOther(state.image().topic(group.topicId()));
+        }
+        return leader(group);
     }
 
     PartitionReplica leaderWithSpace(GroupId group) {
@@ -251,7 +260,7 @@ public final class AppendValidator {
     List<RecordBatch> accept(
             MetadataImage image, GroupId group, Principal sender, RecordBatch batch, @Nullable Sequence sequence) {
         try {
-            PartitionReplica replica = leader(group); // checked first, because it costs less
+            PartitionReplica replica = leader(group, sender.isNode()); // checked first, because it costs less
             List<RecordBatch> parts = check.accept(image, group, sender, batch);
             SubjectRules.check(image, group, parts);
             checkSessionRoom(replica, parts, sequence);

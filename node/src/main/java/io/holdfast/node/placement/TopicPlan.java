@@ -3,6 +3,7 @@ package io.holdfast.node.placement;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.metadata.TopicSplits;
 import io.holdfast.internal.v1.AddPartitionsCommand;
 import io.holdfast.internal.v1.CreateTopicCommand;
@@ -48,6 +49,21 @@ public final class TopicPlan {
      * @throws Refusal if the topic is not possible
      */
     public static CreateTopicCommand plan(
+            MetadataImage image,
+            int nodesMeant,
+            IntPredicate isDown,
+            String name,
+            int partitions,
+            int replicas,
+            int partitionsMax) {
+        if (name.equals(SchemaTopic.NAME) && image.topic(name) == null) {
+            throw Refusal.invalid(SchemaTopic.RESERVED);
+        }
+        return planOwn(image, nodesMeant, isDown, name, partitions, replicas, partitionsMax);
+    }
+
+    /** Like {@link #plan}, for a topic of the nodes or a copy. It can have a name that clients cannot choose. */
+    public static CreateTopicCommand planOwn(
             MetadataImage image,
             int nodesMeant,
             IntPredicate isDown,

@@ -42,7 +42,7 @@ final class SchemaLog implements SchemaStore.Log {
                 throw SchemaRefusals.notPermitted("move the records of topic '" + SchemaTopic.NAME
                         + "' elsewhere, and delete it: the schema registry needs its name");
             }
-            Mirrors.checkWritable(row);
+            Mirrors.checkPromoted(row);
             return MetadataImage.group(row, 0);
         });
     }

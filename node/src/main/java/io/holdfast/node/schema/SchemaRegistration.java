@@ -136,10 +136,7 @@ final class SchemaRegistration {
         return table.equivalents(draft.row()).stream()
                 .filter(known -> known.getFingerprint().equals(draft.row().getFingerprint()))
                 .findFirst()
-                .orElseGet(() -> draft.row().toBuilder()
-                        .setId(ids.next(table))
-                        .setAssignedOffset(table.end())
-                        .build());
+                .orElseGet(() -> ids.assign(table, draft.row()));
     }
 
     private SchemaRow withImportedId() {
@@ -152,6 +149,6 @@ final class SchemaRegistration {
             throw SchemaRefusals.notPermitted("choose another id: " + old.getId() + " belongs to another schema"
                     + (old.hasDefinition() ? "" : ", which was deleted"));
         }
-        return row.setAssignedOffset(old.getAssignedOffset()).build();
+        return row.setAssignedBy(old.getAssignedBy()).build();
     }
 }

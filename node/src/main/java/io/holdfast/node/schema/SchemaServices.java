@@ -19,6 +19,8 @@ import io.holdfast.v1.GetSchemaRequest;
 import io.holdfast.v1.GetSchemaResponse;
 import io.holdfast.v1.GetSchemaSettingsRequest;
 import io.holdfast.v1.GetSchemaSettingsResponse;
+import io.holdfast.v1.MergeSchemasRequest;
+import io.holdfast.v1.MergeSchemasResponse;
 import io.holdfast.v1.RegisterSchemaRequest;
 import io.holdfast.v1.RegisterSchemaResponse;
 import io.holdfast.v1.SchemaServiceGrpc;
@@ -60,10 +62,12 @@ public final class SchemaServices implements AutoCloseable {
         store = new SchemaStore(log, memory, ThreadPools.untilStopped(node.executor()));
         writer = new SchemaWriter(store, memory.bytesMax() - cacheBytes);
         parser = new ParsedSchemas(memory, cacheBytes);
-        ids = new SchemaIds(() -> SchemaIds.hasLostData(node.state().image()), new Random());
+        ids = new SchemaIds(
+                () -> SchemaIds.identity(node.state()), () -> SchemaIds.hasForeignRecords(node.state()), new Random());
         ApiService.Builder service = ApiService.of(SchemaServiceGrpc.getServiceDescriptor());
         add(service, SchemaServiceGrpc.getRegisterSchemaMethod(), this::register);
         add(service, SchemaServiceGrpc.getDeleteSchemasMethod(), this::delete);
+        add(service, SchemaServiceGrpc.getMergeSchemasMethod(), this::merge);
         add(service, SchemaServiceGrpc.getUpdateSchemaSettingsMethod(), this::updateSettings);
         add(service, SchemaServiceGrpc.getGetSchemaSettingsMethod(), this::settings);
         add(service, SchemaServiceGrpc.getGetSchemaMethod(), this::get);
@@ -126,6 +130,14 @@ public final class SchemaServices implements AutoCloseable {
                 access.context(),
                 table -> SchemaSettingRules.update(table, request),
                 leader -> SchemaServiceGrpc.newFutureStub(leader).updateSchemaSettings(request));
+    }
+
+    private CompletableFuture<MergeSchemasResponse> merge(SchemaAccess access, MergeSchemasRequest request) {
+        access.check(Need.cluster(Action.ACTION_ALTER));
+        return change(
+                access.context(),
+                table -> SchemaMerge.decide(table, request),
+                leader -> SchemaServiceGrpc.newFutureStub(leader).mergeSchemas(request));
     }
 
     /** Any node answers a request that changes nothing. The others take turns at the leader, so that no node loses each race for the log. */

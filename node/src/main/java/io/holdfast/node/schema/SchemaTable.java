@@ -33,6 +33,7 @@ final class SchemaTable {
     private final Map<Integer, SchemaRow> schemas = new HashMap<>();
     private final NavigableMap<VersionKey, SchemaVersionRow> versions = new TreeMap<>();
     private final Map<String, SchemaSettings> settings = new HashMap<>();
+    private final Map<Long, Integer> lastIds = new HashMap<>();
     private final Map<Integer, NavigableMap<VersionKey, SchemaVersionRow>> versionsById = new HashMap<>();
 
     private final Multimap<ByteString, Integer> idsByNormalForm =
@@ -43,7 +44,6 @@ final class SchemaTable {
     private long end;
     private long heapBytes;
     private int highestId;
-    private long assignedOffset;
 
     /** Takes the records from {@link #end} or earlier until a new end. The order of different keys does not matter. */
     synchronized void advance(Collection<RegistryRecord> records, long newEnd) {
@@ -78,7 +78,7 @@ final class SchemaTable {
             row.getDefinition().getReferencesList().forEach(to -> referringIds.put(VersionKey.of(to), id));
         }
         highestId = Math.max(highestId, id);
-        assignedOffset = Math.max(assignedOffset, row.getAssignedOffset());
+        lastIds.merge(row.getAssignedBy(), id, Math::max);
     }
 
     private void put(SchemaVersionRow row) {
@@ -122,9 +122,9 @@ final class SchemaTable {
         return highestId;
     }
 
-    /** Where the log ended when the registry last chose an id. */
-    synchronized long assignedOffset() {
-        return assignedOffset;
+    /** 0 if there is none. */
+    synchronized int lastIdBy(long assignedBy) {
+        return lastIds.getOrDefault(assignedBy, 0);
     }
 
     /** Also finds what is left of a permanently deleted schema. */

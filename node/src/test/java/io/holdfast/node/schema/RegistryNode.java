@@ -36,7 +36,7 @@ final class RegistryNode implements SchemaRights {
 
     private final SchemaWriter writer;
     private final ParsedSchemas parser = new ParsedSchemas(MemoryShare.of(1 << 20), 1 << 20);
-    private final SchemaIds ids = new SchemaIds(() -> false, new Random(1));
+    private final SchemaIds ids = new SchemaIds(() -> "", () -> false, new Random(1));
 
     RegistryNode(FakeSchemaLog log) {
         this(log, Long.MAX_VALUE);

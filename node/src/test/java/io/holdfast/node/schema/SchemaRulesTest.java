@@ -173,7 +173,7 @@ class SchemaRulesTest {
         assertThat(node.register("a", numbered(1), 70, 5)).isEqualTo(imported);
 
         node.setMode("", SchemaMode.SCHEMA_MODE_READWRITE);
-        assertThat(node.register("a", numbered(2)).getId()).isEqualTo(71);
+        assertThat(node.register("a", numbered(2)).getId()).isGreaterThan(SchemaIds.JUMP_MIN);
         assertRefused(SchemaError.SCHEMA_ERROR_NOT_PERMITTED, () -> node.setMode("", SchemaMode.SCHEMA_MODE_IMPORT));
     }
 

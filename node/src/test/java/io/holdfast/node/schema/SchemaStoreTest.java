@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.v1.ListSchemasRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.SchemaDefinition;
@@ -63,7 +64,9 @@ class SchemaStoreTest {
 
     @Test
     void shouldJumpIfAWholeRegistryMayBeLost() {
-        assertThat(new SchemaIds(() -> true, new Random(1)).next(new SchemaTable()))
+        assertThat(new SchemaIds(() -> "", () -> true, new Random(1))
+                        .assign(new SchemaTable(), SchemaRow.getDefaultInstance())
+                        .getId())
                 .isGreaterThan(SchemaIds.JUMP_MIN);
     }
 
