@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schema",
         addMethodSubcommands = false,
-        subcommands = SchemaConfigCommand.class,
+        subcommands = {SchemaConfigCommand.class, SchemaImportCommand.class},
         description = {
             "Registers and shows the schemas of records, in Avro, Protobuf or JSON Schema.",
             "A subject here is a list of versions. Those of the topic T are T-key and T-value."

@@ -1,0 +1,225 @@
+package io.holdfast.cli.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.base.Enums;
+import io.holdfast.client.SchemaCompatibility;
+import io.holdfast.client.SchemaDefinition;
+import io.holdfast.client.SchemaFormat;
+import io.holdfast.client.SchemaReference;
+import io.holdfast.client.SchemaSettings;
+import io.holdfast.client.SchemaVersion;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a registry that has Confluent's REST API. It follows no redirect and prints no response, so its login stays secret. */
+final class ForeignRegistry {
+    private static final int TIMEOUT_MS = 30_000;
+    private static final int RESPONSE_BYTES_MAX = 32 << 20;
+    private static final int ATTEMPTS = 8;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
+    private static final List<String> UNSUPPORTED =
+            List.of("ruleSet", "defaultRuleSet", "overrideRuleSet", "alias", "compatibilityGroup");
+
+    private final ObjectMapper json = new ObjectMapper();
+    private final String url;
+    private final @Nullable String authorization;
+    private final @Nullable SSLSocketFactory tls;
+
+    /**
+     * @param name empty for the registry itself
+     * @param obstacle why it cannot be imported; empty if it can
+     */
+    record Subject(
+            String name, SchemaSettings settings, List<SchemaVersion> versions, boolean hasMetadata, String obstacle) {}
+
+    /** @param url without a slash at its end */
+    ForeignRegistry(String url, @Nullable String authorization, @Nullable SSLSocketFactory tls) {
+        this.url = url;
+        this.authorization = authorization;
+        this.tls = tls;
+    }
+
+    /** Some registries end a long list silently, and others ignore the offset. */
+    Set<String> subjects() throws IOException {
+        Set<String> names = new TreeSet<>();
+        JsonNode page;
+        do {
+            page = get("/subjects?deleted=true" + (names.isEmpty() ? "" : "&offset=" + names.size()));
+            if (!page.isArray()) {
+                throw unexpected("/subjects");
+            }
+        } while (names.addAll(page.valueStream().map(JsonNode::asText).toList()));
+        return names;
+    }
+
+    Subject registry() throws IOException {
+        return subject("", get("/config"), List.of(), List.of());
+    }
+
+    Subject subject(String name) throws IOException {
+        String encoded = URLEncoder.encode(name, UTF_8).replace("+", "%20");
+        String path = "/subjects/" + encoded + "/versions";
+        List<Integer> all = numbers(path + "?deleted=true"); // first, so that a new version does not count as deleted
+        List<Integer> live = numbers(path);
+        List<JsonNode> versions = new ArrayList<>();
+        for (int number : all) {
+            JsonNode one = get(path + "/" + number + "?deleted=true");
+            if (!one.path("schema").isTextual()
+                    || one.path("id").asInt() < 1
+                    || one.path("version").asInt() != number) {
+                throw unexpected(path + "/" + number);
+            }
+            versions.add(one);
+        }
+        if (versions.isEmpty()) {
+            return refused(name, "the source lists it, but returns no version");
+        }
+        return subject(name, get("/config/" + encoded), versions, live);
+    }
+
+    private static Subject subject(String name, JsonNode config, List<JsonNode> versions, List<Integer> live) {
+        try {
+            checkSupported(config, "its configuration");
+            SchemaSettings settings = new SchemaSettings(
+                    config.hasNonNull("compatibilityLevel")
+                            ? known(
+                                    SchemaCompatibility.class,
+                                    config.path("compatibilityLevel").asText())
+                            : null,
+                    config.hasNonNull("normalize") ? config.path("normalize").asBoolean() : null,
+                    null);
+            return new Subject(
+                    name,
+                    settings,
+                    versions.stream().map(one -> version(name, one, live)).toList(),
+                    versions.stream().anyMatch(one -> hasContent(one.path("metadata"))),
+                    "");
+        } catch (UnsupportedOperationException e) {
+            return refused(name, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Subject refused(String name, String why) {
+        return new Subject(name, new SchemaSettings(null, null, null), List.of(), false, why);
+    }
+
+    private static SchemaVersion version(String subject, JsonNode one, List<Integer> live) {
+        int number = one.path("version").asInt();
+        checkSupported(one, "version " + number);
+        SchemaDefinition definition = new SchemaDefinition(
+                known(SchemaFormat.class, one.path("schemaType").asText("AVRO")),
+                one.path("schema").asText(),
+                one.path("references")
+                        .valueStream()
+                        .map(to -> new SchemaReference(
+                                to.path("name").asText(),
+                                to.path("subject").asText(),
+                                to.path("version").asInt()))
+                        .toList());
+        return new SchemaVersion(subject, number, one.path("id").asInt(), definition, !live.contains(number));
+    }
+
+    private static void checkSupported(JsonNode object, String what) {
+        for (String field : UNSUPPORTED) {
+            if (hasContent(object.path(field))) {
+                throw new UnsupportedOperationException(what + " has '" + field + "', which Holdfast does not support");
+            }
+        }
+    }
+
+    private static boolean hasContent(JsonNode value) {
+        return value.isContainerNode()
+                ? value.valueStream().anyMatch(ForeignRegistry::hasContent)
+                : !value.asText("").isEmpty();
+    }
+
+    private static <E extends Enum<E>> E known(Class<E> type, String name) {
+        return Enums.getIfPresent(type, name)
+                .toJavaUtil()
+                .orElseThrow(() -> new UnsupportedOperationException("Holdfast does not support '" + name + "'"));
+    }
+
+    private List<Integer> numbers(String path) throws IOException {
+        return get(path).valueStream().map(JsonNode::asInt).sorted().toList();
+    }
+
+    /** A missing node for the status 404. */
+    private JsonNode get(String path) throws IOException {
+        HttpURLConnection call = send(path);
+        for (int i = 1; i < ATTEMPTS && TEMPORARY.contains(call.getResponseCode()); i++) {
+            call.disconnect();
+            LockSupport.parkNanos(FIRST_PAUSE.toNanos() << i);
+            call = send(path);
+        }
+        int status = call.getResponseCode();
+        try (InputStream body = status == HttpURLConnection.HTTP_OK ? call.getInputStream() : call.getErrorStream()) {
+            return switch (status) {
+                case HttpURLConnection.HTTP_OK -> parse(path, body.readNBytes(RESPONSE_BYTES_MAX + 1));
+                case HttpURLConnection.HTTP_NOT_FOUND -> MissingNode.getInstance();
+                case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
+                    throw new IOException(
+                            "check HOLDFAST_SOURCE_USER and HOLDFAST_SOURCE_PASSWORD, or HOLDFAST_SOURCE_TOKEN: " + url
+                                    + path + " answers with status " + status);
+                default -> throw new IOException("check the source: " + url + path + " answers with status " + status);
+            };
+        }
+    }
+
+    private HttpURLConnection send(String path) throws IOException {
+        HttpURLConnection call =
+                (HttpURLConnection) URI.create(url + path).toURL().openConnection();
+        if (tls != null && call instanceof HttpsURLConnection secured) {
+            secured.setSSLSocketFactory(tls);
+        }
+        if (authorization != null) {
+            call.setRequestProperty("Authorization", authorization);
+        }
+        call.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
+        call.setInstanceFollowRedirects(false);
+        call.setConnectTimeout(TIMEOUT_MS);
+        call.setReadTimeout(TIMEOUT_MS);
+        try {
+            call.getResponseCode();
+            return call;
+        } catch (IOException e) {
+            throw new IOException(
+                    (e instanceof SSLException ? "check --from-ca" : "check the URL") + ": cannot read " + url + ": "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    private JsonNode parse(String path, byte[] body) throws IOException {
+        if (body.length > RESPONSE_BYTES_MAX) {
+            throw new IOException(url + path + " answers with more than " + (RESPONSE_BYTES_MAX >> 20) + " MiB");
+        }
+        try {
+            return json.readTree(body);
+        } catch (JsonProcessingException e) {
+            throw unexpected(path);
+        }
+    }
+
+    private IOException unexpected(String path) {
+        return new IOException("check the URL: " + url + path + " does not answer as a schema registry does");
+    }
+}
