@@ -245,6 +245,11 @@ public final class BackupCommand extends CommandGroup {
                             description =
                                     "Restore the topics without their limits of age and size, which would delete old records at once.")
                     boolean keepsRecords,
+            @Option(
+                            names = "--without-schemas",
+                            description =
+                                    "Leave out the schemas. Otherwise they come with any topic, and their ids must not have other schemas in the cluster.")
+                    boolean withoutSchemas,
             @Option(names = "--resume", description = "Continue an interrupted restore.") boolean resume,
             @Option(names = "--plan", description = "Only print what would change.") boolean plan)
             throws IOException {
@@ -270,7 +275,8 @@ public final class BackupCommand extends CommandGroup {
                         "add --partial, or choose another backup with --backup: " + partialText(whole.records()));
             }
             noteIfBehind(whole.records());
-            RestoreChoice choice = whole.with(only, replicas);
+            SchemaRestore schemas = SchemaRestore.of(client, whole.with(only, replicas), withoutSchemas);
+            RestoreChoice choice = schemas.choice();
             List<String> inTheWay = RestorePlan.inTheWay(client, choice);
             if (!inTheWay.isEmpty() && !resume) {
                 throw new ConfigException("the cluster already has " + String.join(", ", inTheWay)
@@ -278,6 +284,7 @@ public final class BackupCommand extends CommandGroup {
                         + " --resume");
             }
             RestorePlan planned = RestorePlan.of(client, backups, choice, keepsRecords);
+            schemas.merge(backups, plan);
             planned.notes().forEach(Output::error);
             String what = choice.parts().size() + " topics of the backup of "
                     + choice.records().time();

@@ -6,6 +6,7 @@ import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.copy.Parallel;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.BackupCut;
@@ -18,6 +19,7 @@ import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -96,6 +98,9 @@ final class BackupRun {
                     Snapshot snapshot = snapshot(source, level >= SESSIONS_LEVEL, earlier, partial, mayBePartial);
                     hold.check();
                     folder.add(snapshot);
+                    if (level >= FeatureLevel.FOURTH && !(source instanceof AtomicCut)) {
+                        noteIfWithoutSchemas(snapshot);
+                    }
                     return snapshot;
                 } catch (StaleCutException e) {
                     if (cuts == CUTS_MAX) {
@@ -109,11 +114,20 @@ final class BackupRun {
         }
     }
 
+    private void noteIfWithoutSchemas(Snapshot made) {
+        if (made.topics().stream().noneMatch(SchemaRestore::isRegistry)
+                && (made.partial() || client.backups().topics().stream().anyMatch(SchemaCopy::isRegistry))) {
+            Output.error(
+                    "the backup has no schemas. If its records need some, ask an administrator for the permission: holdfast permission grant USER consume "
+                            + SchemaTopic.NAME);
+        }
+    }
+
     private void copyAhead(List<Snapshot> earlier) throws IOException {
         long copied = Long.MAX_VALUE;
         for (int pass = 0; pass < PASSES_MAX && copied >= SHORT_PASS_BYTES; pass++) {
             List<Parallel.Task> tasks = new ArrayList<>();
-            for (Topic topic : client.backups().topics()) {
+            for (Topic topic : new ReadableTopics(client).ofUsers()) {
                 checkDeletionsAreThere(topic, earlier);
                 if (keepTombstones(topic).compareTo(LASTING_TOMBSTONES) >= 0) {
                     Deletions.skipping(() -> tasks.addAll(copiesOf(BatchCopier.partitions(topic))));
@@ -226,12 +240,14 @@ final class BackupRun {
         Map<String, TopicPart> topics = new LinkedHashMap<>();
         Set<String> deleted = ConcurrentHashMap.newKeySet();
         List<Parallel.Task> tasks = new ArrayList<>();
+        List<Parallel.Task> ofRegistry = new ArrayList<>();
         for (BackupCut.Log log : cut.logs()) {
+            List<Parallel.Task> round = SchemaCopy.isRegistry(log.topic()) ? ofRegistry : tasks;
             checkDeletionsAreThere(log.topic(), earlier);
             Range[] ranges = new Range[log.partitions().size()];
             topics.put(log.topic().name(), SnapshotParts.topic(log, Arrays.asList(ranges)));
             IntStream.range(0, ranges.length)
-                    .forEach(p -> tasks.add(() -> {
+                    .forEach(p -> round.add(() -> {
                         Range range = source.copy(log, p, id);
                         if (range == null) {
                             deleted.add(log.topic().name());
@@ -241,6 +257,7 @@ final class BackupRun {
                     }));
         }
         runAll(tasks);
+        runAll(ofRegistry);
         topics.keySet().removeAll(deleted);
         return topics;
     }

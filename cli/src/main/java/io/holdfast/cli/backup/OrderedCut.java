@@ -2,6 +2,7 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.Range;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroup;
@@ -71,11 +72,12 @@ final class OrderedCut implements CutSource {
             Deletions.skipping(() -> positions.put(group.id(), positions(group)));
         }
         Map<Long, List<Long>> starts = new HashMap<>();
-        for (Topic topic : client.backups().topics()) {
+        ReadableTopics readable = new ReadableTopics(client);
+        for (Topic topic : readable.ofUsers()) {
             Deletions.skipping(() -> starts.put(
                     topic.id(), client.topics().offsets(BatchCopier.partitions(topic), Position.earliest())));
         }
-        List<Topic> topics = client.backups().topics(); // a new one can have results
+        List<Topic> topics = readable.ofUsers(); // a new one can have results
         List<BackupCut.Queue> queues = queues(positions);
         Map<String, byte[]> projects = client.backups().projects().export();
         for (Topic topic : topics) {
@@ -85,6 +87,10 @@ final class OrderedCut implements CutSource {
         List<BackupCut.Log> logs = new ArrayList<>();
         for (Topic topic : topics) { // by id, so a topic that is found was the topic of its groups
             Deletions.skipping(() -> logs.add(log(topic, starts.getOrDefault(topic.id(), List.of()))));
+        }
+        Topic registry = readable.registry().orElse(null); // last, because a schema precedes its records
+        if (registry != null) {
+            Deletions.skipping(() -> logs.add(log(registry, List.of())));
         }
         return new BackupCut(logs, queues, consumerGroups, projects);
     }
@@ -160,7 +166,11 @@ final class OrderedCut implements CutSource {
         TopicPartition source = BatchCopier.partition(log.topic(), partition);
         try {
             awaitStable(source, cut.end());
-            Range copied = copyWithSuccessors(source, new Range(cut.start(), cut.end()), compactAfter(log.topic()));
+            // Compacted topics were copied before the registry, and can have got later ends.
+            long end = SchemaCopy.isRegistry(log.topic())
+                    ? Math.max(cut.end(), client.topics().offset(source, Position.latest()))
+                    : cut.end();
+            Range copied = copyWithSuccessors(source, new Range(cut.start(), end), compactAfter(log.topic()));
             List<Long> bounds =
                     Objects.requireNonNull(skipped.get(log.topic().id())).get(partition);
             long count = SkippedOffsets.of(bounds).within(copied.start(), copied.end());

@@ -2,6 +2,7 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.node.config.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,12 +60,21 @@ record RestoreChoice(
                 throw new ConfigException("there is no topic '" + name + "' in the backup of " + records.time()
                         + "; it has " + String.join(", ", topics.keySet()));
             }
+            if (one.endsWith("=" + SchemaTopic.NAME) && !name.equals(SchemaTopic.NAME)) {
+                throw new ConfigException(SchemaTopic.RESERVED);
+            }
             names.put(name, one.substring(equals + 1));
         }
         if (Set.copyOf(names.values()).size() < names.size()) {
             throw new ConfigException("give each topic another name");
         }
         return new RestoreChoice(records, positions, sources, names, only == null, copies);
+    }
+
+    RestoreChoice without(String topic) {
+        Map<String, String> names = new LinkedHashMap<>(topics);
+        names.remove(topic);
+        return new RestoreChoice(records, positions, sources, names, isWhole, replicas);
     }
 
     List<TopicPart> parts() {

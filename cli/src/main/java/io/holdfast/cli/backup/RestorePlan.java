@@ -16,6 +16,7 @@ import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
 import java.time.Duration;
@@ -140,7 +141,7 @@ final class RestorePlan {
             notes.add("topic " + name + " lists no subjects, because it has a new name. To list those of " + part.name()
                     + " (" + String.join(" ", saved.subjects()) + "), use holdfast topic update --subjects");
         }
-        TopicConfig planned = known != null ? known.topic().config() : validate(name, config.build());
+        TopicConfig planned = known != null ? known.topic().config() : validate(creatable(name), config.build());
         if (planned.partitions() != part.partitions().size()) {
             throw notFromBackup(name, "it has " + planned.partitions() + " partitions");
         }
@@ -154,6 +155,11 @@ final class RestorePlan {
         return config.partitions(planned.partitions())
                 .replicas(planned.replicas())
                 .build();
+    }
+
+    /** A plan is checked as the creation of a topic by a client, which cannot choose the registry's name. */
+    private static String creatable(String name) {
+        return name.equals(SchemaTopic.NAME) ? name + "-restored" : name;
     }
 
     private TopicConfig validate(String name, TopicConfig config) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.AnyReplicaOption;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.DeclaredQueue;
@@ -83,7 +84,10 @@ public final class ExportCommand implements Callable<Integer> {
         queues.stream().filter(DeclaredQueue::ownsTopic).forEach(queue -> ofQueues.add(queue.topic()));
         others.forEach(group -> ofQueues.remove(group.topic()));
         for (Topic topic : client.topics().list()) {
-            if (!topic.deadLetters() && !deadLetters.contains(topic.name()) && !ofQueues.contains(topic.name())) {
+            if (!topic.deadLetters()
+                    && !SchemaCopy.isRegistry(topic)
+                    && !deadLetters.contains(topic.name())
+                    && !ofQueues.contains(topic.name())) {
                 file.topics().put(topic.name(), settings(topic.config()));
             }
         }

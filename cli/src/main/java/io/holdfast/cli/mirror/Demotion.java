@@ -5,13 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.PrivateFile;
 import io.holdfast.cli.RecordText;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -43,6 +46,7 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
         if (Files.exists(file)) {
             throw new IllegalArgumentException("name a new file for --save: " + file + " exists");
         }
+        leaveOutOwnRegistry(source);
         successors(source); // before anything changes
         demote();
         List<Lineage> topics = successors(source);
@@ -58,8 +62,34 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
             throw new IOException(
                     "run the command again in a moment: a partition does not answer, or has an open transaction");
         }
+        keepSchemas(source);
         Output.line("saved " + save(topics, file) + " records that the source lacks to " + file);
         topics.forEach(this::discard);
+    }
+
+    /** If the source's registry has never been a mirror of this one, both stay in use. */
+    private void leaveOutOwnRegistry(MirrorSource source) throws IOException {
+        MirroredTopic from = source.describe(choice, new Notes()).found().get(SchemaTopic.NAME);
+        choice.leaveOutOwnRegistry(client.mirrors().list().stream()
+                .filter(one -> SchemaCopy.isRegistry(one.topic()))
+                .filter(one ->
+                        from == null || !new Lineage(from, client.mirrors().describe(SchemaTopic.NAME)).isSuccessor())
+                .toList());
+    }
+
+    /** The saved records can need schemas that the source lacks. */
+    private void keepSchemas(MirrorSource source) throws IOException {
+        HoldfastClient other = source.client();
+        try {
+            int added = other == null || !choice.needsSchemas()
+                    ? 0
+                    : SchemaCopy.of(client).mergeInto(other);
+            if (added > 0) {
+                Output.line("added " + added + " versions to the schema registry of the source");
+            }
+        } catch (HoldfastException e) {
+            throw new IOException(SchemaGate.failure(e), e);
+        }
     }
 
     private List<Lineage> successors(MirrorSource source) throws IOException {
@@ -86,6 +116,9 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             Writer out = new OutputStreamWriter(Channels.newOutputStream(channel), UTF_8);
             for (Lineage both : topics) {
+                if (SchemaCopy.isRegistry(both.to().status().topic())) {
+                    continue;
+                }
                 for (int p : diverged(both)) {
                     count += save(both, p, out);
                 }
@@ -118,6 +151,12 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
     }
 
     private void discard(Lineage both) {
+        if (both.needsWholeCopy() && SchemaCopy.isRegistry(both.to().status().topic())) {
+            client.topics().delete(SchemaTopic.NAME, both.to().status().topic().id());
+            Output.line("deleted topic " + SchemaTopic.NAME
+                    + ": the source has all its schemas, and the mirror copies them");
+            return;
+        }
         if (both.needsWholeCopy()) {
             Output.line("topic " + both.to().name() + " cannot drop its own changes alone. " + SourceCheck.COPY_AGAIN);
             return;

@@ -4,8 +4,10 @@ import com.google.common.collect.Sets;
 import io.holdfast.cli.copy.Parallel;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,9 +19,21 @@ record DescribedTopics(Map<String, MirroredTopic> found, Map<String, String> fai
         this(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
     }
 
+    /** Call it before the source is described: what the target has decides whether the choice includes the registry. */
+    static DescribedTopics ofTarget(HoldfastClient target, TopicChoice choice) throws IOException {
+        List<MirrorStatus> all = target.mirrors().list();
+        choice.leaveOutOwnRegistry(all);
+        return of(target, all, choice);
+    }
+
     static DescribedTopics of(HoldfastClient cluster, TopicChoice choice) throws IOException {
+        return of(cluster, cluster.mirrors().list(), choice);
+    }
+
+    private static DescribedTopics of(HoldfastClient cluster, List<MirrorStatus> all, TopicChoice choice)
+            throws IOException {
         DescribedTopics topics = new DescribedTopics();
-        Parallel.run(cluster.mirrors().list().stream()
+        Parallel.run(all.stream()
                 .filter(choice::includes)
                 .<Parallel.Task>map(
                         one -> () -> topics.describe(cluster, one.topic().name()))

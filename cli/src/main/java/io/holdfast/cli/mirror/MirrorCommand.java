@@ -2,10 +2,13 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
+import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.exchange.Listing;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -142,6 +145,7 @@ public final class MirrorCommand extends CommandGroup {
         }
         try (HoldfastClient client = connect.connect();
                 MirrorSource source = force ? null : from.open()) {
+            noteIfRegistryStays(client, choice);
             if (source == null) {
                 return new ForcedPromotion(client, skip, plan).run(choice) ? 0 : 1;
             }
@@ -160,6 +164,14 @@ public final class MirrorCommand extends CommandGroup {
             }
         }
         return 0;
+    }
+
+    private static void noteIfRegistryStays(HoldfastClient client, TopicChoice choice) {
+        if (client.mirrors().known().stream()
+                .anyMatch(one -> SchemaCopy.isRegistry(one.topic()) && one.isReadOnly() && !choice.includes(one))) {
+            Output.error("the schema registry stays a mirror, and takes no new schemas until you promote "
+                    + SchemaTopic.NAME);
+        }
     }
 
     @Command(description = "Makes topics read-only, so that they can follow the cluster that has taken their place.")

@@ -3,9 +3,12 @@ package io.holdfast.cli.mirror;
 import com.google.common.collect.Streams;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.RemoteStorage;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +25,7 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
     /** Returns whether nothing is in the way. */
     boolean print(boolean promotes) throws IOException {
         Notes notes = new Notes();
-        DescribedTopics targets = DescribedTopics.of(client, choice);
+        DescribedTopics targets = DescribedTopics.ofTarget(client, choice);
         DescribedTopics sources = source.describe(choice, notes);
         choice.checkMatched(sources.names(), "the source");
         Map<String, String> obstacles = new TreeMap<>(sources.failures());
@@ -54,7 +57,24 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
         }
         new SourceState(client, source, choice, notes).leftOut().forEach(Output::error);
         obstacles.forEach((topic, why) -> Output.line("cannot copy topic " + topic + ": " + why));
-        return obstacles.isEmpty();
+        return printSchemas() && obstacles.isEmpty();
+    }
+
+    private boolean printSchemas() {
+        HoldfastClient other = source.client();
+        if (other == null || !choice.needsSchemas() || choice.includes(SchemaTopic.NAME)) {
+            return true;
+        }
+        try {
+            int missing = SchemaCopy.of(other).check(client);
+            if (missing > 0) {
+                Output.line("would add " + missing + " versions to the schema registry");
+            }
+            return true;
+        } catch (HoldfastException e) {
+            Output.line(SchemaGate.failure(e));
+            return false;
+        }
     }
 
     private void printCopy(MirroredTopic from, @Nullable MirroredTopic to, boolean promotes) {

@@ -12,6 +12,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -44,6 +45,7 @@ final class MirrorRun implements AutoCloseable {
     private final TopicChoice choice;
     private final int replicas;
     private final Notes notes;
+    private final SchemaGate schemas;
     private final RecordReader reader;
     private final SourceState state;
     private final SlowCopy slow;
@@ -59,7 +61,8 @@ final class MirrorRun implements AutoCloseable {
         this.choice = choice;
         this.replicas = replicas;
         this.notes = notes;
-        reader = new RecordReader(source);
+        schemas = new SchemaGate(client, source, choice);
+        reader = new RecordReader(source, schemas);
         state = new SourceState(client, source, choice, notes);
         slow = new SlowCopy(state);
     }
@@ -79,7 +82,7 @@ final class MirrorRun implements AutoCloseable {
         roundMs = WallClock.millis();
         String failure;
         try {
-            failure = copy(DescribedTopics.of(client, choice));
+            failure = copy(DescribedTopics.ofTarget(client, choice));
             report();
         } catch (HoldfastException | IOException e) {
             failure = "cannot use the target: " + e.getMessage();
@@ -107,18 +110,38 @@ final class MirrorRun implements AutoCloseable {
             clusterId = source.clusterId();
             sources = source.describe(choice, notes);
         } catch (HoldfastException | IOException e) {
-            String failure = "cannot read the source: " + e.getMessage();
-            topics.forEach((name, topic) -> topic.setTarget(targets.found().get(name)));
-            stopAll(failure);
-            return failure;
+            return fail(targets, "cannot read the source: " + e.getMessage());
         }
         choice.unmatched(sources.names()).forEach(pattern -> notes.once("the source has no topic " + pattern + " yet"));
         choose(sources, targets, clusterId);
+        try {
+            if (!topics.isEmpty()) {
+                schemas.step(sources, targets);
+            }
+        } catch (HoldfastException e) {
+            return fail(targets, SchemaGate.failure(e));
+        }
         Parallel.run(topics.entrySet().stream()
                 .<Parallel.Task>map(one -> () -> step(one.getKey(), one.getValue(), sources, targets, clusterId))
                 .toList());
+        noteMissingSchemas();
         copyGroups(topics.values().stream().filter(TopicCopy::isFollowing).toList());
         return "";
+    }
+
+    private String fail(DescribedTopics targets, String failure) {
+        topics.forEach((name, topic) -> topic.setTarget(targets.found().get(name)));
+        stopAll(failure);
+        return failure;
+    }
+
+    private void noteMissingSchemas() {
+        TopicCopy registry = topics.get(SchemaTopic.NAME);
+        if (schemas.isBehind() && registry != null && !registry.problem().isEmpty()) {
+            topics.values()
+                    .forEach(topic -> topic.addProblem(
+                            "its records wait for the mirror of " + SchemaTopic.NAME + ". " + SchemaGate.WAY_OUT));
+        }
     }
 
     private void choose(DescribedTopics sources, DescribedTopics targets, String clusterId) {

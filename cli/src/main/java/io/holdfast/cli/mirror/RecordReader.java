@@ -22,6 +22,7 @@ final class RecordReader implements AutoCloseable {
     private static final long TRUST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final MirrorSource source;
+    private final SchemaGate schemas;
     private final Map<TopicPartition, PartitionStream> streams = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newFixedThreadPool(
             CALLS_AT_ONCE + 1,
@@ -33,8 +34,9 @@ final class RecordReader implements AutoCloseable {
     private volatile long describedNanos = System.nanoTime();
     private volatile boolean isClosed;
 
-    RecordReader(MirrorSource source) {
+    RecordReader(MirrorSource source, SchemaGate schemas) {
         this.source = source;
+        this.schemas = schemas;
         reading = CompletableFuture.runAsync(this::run, threads);
     }
 
@@ -60,7 +62,7 @@ final class RecordReader implements AutoCloseable {
                 if (wanted.isEmpty()) {
                     Thread.sleep(IDLE_MS);
                 } else {
-                    source.poll(wanted)
+                    schemas.admit(source.poll(wanted))
                             .forEach(chunk -> Optional.ofNullable(streams.get(chunk.partition()))
                                     .ifPresent(stream -> stream.accept(chunk)));
                 }
@@ -75,7 +77,7 @@ final class RecordReader implements AutoCloseable {
         if (System.nanoTime() - describedNanos < TRUST_NANOS
                 && streams.values().stream().mapToLong(PartitionStream::bytes).sum() < BYTES_MAX) {
             streams.forEach((partition, stream) -> wanted.put(partition, stream.wantedOffset()));
-            wanted.values().removeIf(offset -> offset < 0);
+            wanted.entrySet().removeIf(one -> one.getValue() < 0 || !schemas.isOpen(one.getKey(), one.getValue()));
         }
         return wanted;
     }

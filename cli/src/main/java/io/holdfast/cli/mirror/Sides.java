@@ -27,7 +27,7 @@ record Sides(HoldfastClient target, MirrorSource source, TopicChoice choice, Not
 
     /** The target comes first, so that a mirror is never ahead of its source. */
     Look look() throws IOException {
-        DescribedTopics targets = DescribedTopics.of(target, choice);
+        DescribedTopics targets = DescribedTopics.ofTarget(target, choice);
         return new Look(source.describe(choice, notes), targets);
     }
 

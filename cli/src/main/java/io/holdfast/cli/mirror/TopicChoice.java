@@ -1,8 +1,10 @@
 package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.record.DeadLetterTopics;
 import java.util.ArrayList;
@@ -26,6 +28,8 @@ final class TopicChoice {
     @Option(names = "--except", paramLabel = "TOPIC", description = "Leave out these topics. Can be repeated.")
     List<String> exceptions = List.of();
 
+    private volatile boolean mergesSchemas;
+
     /** Whether what belongs to no topic is chosen too. */
     boolean isWhole() {
         return patterns.contains("*");
@@ -44,6 +48,16 @@ final class TopicChoice {
                     "left out topic " + SubjectHomes.FALLBACK
                             + ", in which messages wait for the sessions of MQTT: the target has its own. To copy it, delete it there");
         }
+    }
+
+    /** Schemas come with any topic, unless they are left out by name. */
+    boolean needsSchemas() {
+        return !matches(exceptions, SchemaTopic.NAME);
+    }
+
+    /** A registry that takes registrations is no mirror, so a pattern leaves out its topic. It gets the schemas that it lacks instead. */
+    void leaveOutOwnRegistry(List<MirrorStatus> ofTarget) {
+        mergesSchemas = ofTarget.stream().anyMatch(one -> SchemaCopy.isRegistry(one.topic()) && !one.isReadOnly());
     }
 
     boolean includes(String topic) {
@@ -70,12 +84,15 @@ final class TopicChoice {
     }
 
     private boolean isExcluded(String topic) {
-        return matches(exceptions, topic) || (matches(INTERNAL, topic) && !patterns.contains(topic));
+        return matches(exceptions, topic)
+                || (matches(INTERNAL, topic) && !patterns.contains(topic))
+                || (mergesSchemas && topic.equals(SchemaTopic.NAME));
     }
 
     /** The patterns that match none of these topics. */
     List<String> unmatched(Collection<String> topics) {
         return patterns.stream()
+                .filter(pattern -> !(mergesSchemas && pattern.equals(SchemaTopic.NAME)))
                 .filter(pattern -> topics.stream().noneMatch(topic -> matches(List.of(pattern), topic)))
                 .toList();
     }

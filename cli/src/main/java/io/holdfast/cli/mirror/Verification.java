@@ -5,11 +5,14 @@ import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.mirror.Mismatches.Value;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +64,7 @@ record Verification(Sides sides, Duration patience) {
         HoldfastClient target = sides.target();
         MirrorSource source = sides.source();
         compareNames(look, found);
+        compareMergedSchemas(found);
         List<TopicComparison> topics = look.topics();
         topics.forEach(topic -> topic.compare(target, source, found));
         HoldfastClient other = source.client();
@@ -95,6 +99,21 @@ record Verification(Sides sides, Duration patience) {
             case GAPS -> () -> {}; // the comparison of the records finds them
             case FORMER_SUBJECTS, UNRELAYED -> () -> {}; // they serve the relay, which uses them up after the promotion
         };
+    }
+
+    private void compareMergedSchemas(Mismatches found) {
+        HoldfastClient source = sides.source().client();
+        if (source == null || !sides.choice().needsSchemas() || sides.choice().includes(SchemaTopic.NAME)) {
+            return;
+        }
+        try {
+            int missing = SchemaCopy.of(source).check(sides.target());
+            if (missing > 0) {
+                found.add(missing + " versions of schemas", Value.of("present"), Value.of(null));
+            }
+        } catch (HoldfastException e) {
+            found.add("the schemas", Value.of("present"), Value.of("unknown (" + e.getMessage() + ")"));
+        }
     }
 
     private void compareOffsets(List<TopicComparison> topics, Mismatches found) throws IOException {
