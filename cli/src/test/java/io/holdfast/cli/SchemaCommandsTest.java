@@ -86,7 +86,11 @@ class SchemaCommandsTest {
     }
 
     @Test
-    void shouldExplainMistakes() {
+    void shouldExplainMistakes() throws IOException {
+        Path misnamed = Files.writeString(folder.resolve("item.json"), AVRO);
+        assertThat(error(2, "", "schema register item '" + misnamed + "'")).contains("looks like Avro");
+        assertThat(output(AVRO, "schema check typo - --format avro")).contains("typo has no versions");
+        assertThat(error(1, "{", "produce any --schema item")).contains("on one line", "JSON at column 2");
         String changed = AVRO.replace("long", "boolean");
         assertThat(error(1, changed, "schema register item - --format avro")).contains("id", "boolean");
         assertThat(new String(

@@ -1,5 +1,6 @@
 package io.holdfast.cli.schema;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.holdfast.client.ResolvedSchema;
 import io.holdfast.client.SchemaDefinition;
 import io.holdfast.client.SchemaVersion;
@@ -36,8 +37,12 @@ record LocalSchema(SchemaVersion version, ParsedSchema parsed, int characters) {
         try {
             return SchemaFraming.frame(version.id(), parsed.encode(json, messageName));
         } catch (SchemaException e) {
+            String problem = String.valueOf(e.getMessage());
             throw new IllegalArgumentException(
-                    "version " + version.version() + " of " + version.subject() + " refuses it: " + e.getMessage(), e);
+                    e.getCause() instanceof JsonProcessingException
+                            ? "write JSON on one line, as jq -c does: " + problem.replace(" at line 1, ", " at ")
+                            : "version " + version.version() + " of " + version.subject() + " refuses it: " + problem,
+                    e);
         }
     }
 }

@@ -9,7 +9,9 @@ import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.exchange.Listing;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.ResolvedSchema;
 import io.holdfast.client.SchemaAdmin;
 import io.holdfast.client.SchemaDefinition;
@@ -67,9 +69,23 @@ public final class SchemaCommand extends CommandGroup {
             List<SchemaIncompatibility> problems = client.schemas().check(file.subject, definition);
             problems.forEach(problem -> Output.line(form == Form.json ? json(problem) : problem.message()));
             if (problems.isEmpty() && form == Form.text) {
-                Output.line("compatible");
+                Output.line(
+                        hasVersions(client.schemas(), file.subject)
+                                ? "compatible"
+                                : "compatible, because " + file.subject + " has no versions");
             }
             return problems.isEmpty() ? 0 : 1;
+        }
+    }
+
+    private static boolean hasVersions(SchemaAdmin schemas, String subject) {
+        try {
+            return !schemas.versions(subject, false).isEmpty();
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.SCHEMA_NOT_FOUND) {
+                throw e;
+            }
+            return false;
         }
     }
 

@@ -24,6 +24,7 @@ final class SchemaFile {
 
     private static final Map<String, SchemaFormat> EXTENSIONS =
             Map.of("avsc", SchemaFormat.AVRO, "proto", SchemaFormat.PROTOBUF, "json", SchemaFormat.JSON);
+    private static final Pattern AVRO_RECORD = Pattern.compile("\"type\"\\s*:\\s*\"record\"");
     private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+?)(?:@([1-9]\\d{0,8}))?");
 
     @Parameters(
@@ -60,6 +61,12 @@ final class SchemaFile {
         String text = file.equals("-")
                 ? TextFile.read(System.in, "the input", MEBIBYTES_MAX)
                 : TextFile.read(Path.of(file), MEBIBYTES_MAX);
+        if (format == null
+                && chosen == SchemaFormat.JSON
+                && AVRO_RECORD.matcher(text).find()) {
+            throw new IllegalArgumentException(
+                    "give --format: '" + file + "' looks like Avro, but .json means JSON Schema");
+        }
         return new SchemaDefinition(chosen, text, used);
     }
 
