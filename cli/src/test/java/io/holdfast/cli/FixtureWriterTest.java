@@ -387,6 +387,11 @@ class FixtureWriterTest {
         writeTopics("drains", (client, prefix) -> new StoredRelayDrains(client, prefix).write());
     }
 
+    @Test
+    void writeSchemas() throws Exception {
+        writeTopics("schemas", (client, name) -> new StoredSchemas(client).write(name));
+    }
+
     /** A partition that was recovered, from level 3 on. */
     @Test
     void writeRecovery() throws Exception {

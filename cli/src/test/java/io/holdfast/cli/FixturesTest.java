@@ -233,6 +233,24 @@ class FixturesTest {
         }
     }
 
+    @Test
+    void shouldOpenAndRestoreSchemas() throws Exception {
+        try (Node node = OneNode.start(unzip(4, "ratis-schemas"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredSchemas schemas = new StoredSchemas(client);
+            schemas.assertKept("checkpoint", 1);
+            schemas.assertKept("log", 7);
+            assertThat(client.schemas().register("new", StoredSchemas.avro("a")).id())
+                    .isEqualTo(13);
+
+            schemas.deleteRegistry();
+            CommandRun.output("backup", "restore", unzip(4, "schemas-backup").toString(), "-a", node.address());
+
+            schemas.assertKept("checkpoint", 1);
+            schemas.assertKept("log", 7);
+        }
+    }
+
     private void openAndRestore(int level, String name, BiConsumer<HoldfastClient, String> check) throws Exception {
         List<String> topics = List.of("checkpoint", "log");
         try (Node node = OneNode.start(unzip(level, "ratis-" + name), host, "partitions.engine=ratis");

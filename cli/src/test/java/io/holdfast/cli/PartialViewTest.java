@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
@@ -56,21 +57,31 @@ class PartialViewTest {
             run("admin", 0, "user", "create", ROBOT);
             run("admin", 0, "permission", "grant", ROBOT, "describe", "--cluster");
             run("admin", 0, "permission", "grant", ROBOT, "consume", "public.*");
+            try (HoldfastClient admin = connect(node.address(), "admin")) {
+                admin.schemas().register("orders-value", StoredSchemas.avro("a"));
+            }
+            run("admin", 0, "permission", "grant", ROBOT, "describe", "holdfast-*");
 
             assertThat(run(ROBOT, 1, "backup", "create", place).err()).contains("all topics and groups", "--partial");
             assertThat(run(ROBOT, 1, "export").out()).isEmpty();
             run(ROBOT, 0, "export", "--partial");
             assertThat(new String(run(ROBOT, 0, "doctor").out(), UTF_8)).contains("only a part of the cluster");
             assertThat(run(ROBOT, 0, "backup", "create", place, "--partial").err())
-                    .contains("is partial");
+                    .contains("is partial", "has no schemas");
             assertThat(CommandRun.of("backup", "verify", place).err()).contains("is partial");
             assertThat(run("admin", 3, "backup", "restore", place).err()).contains("add --partial");
             run("admin", 0, "backup", "restore", place, "--partial");
 
             run("admin", 0, "permission", "grant", ROBOT, "consume", "*");
+            assertThat(run(ROBOT, 0, "backup", "create", place, "--partial").err())
+                    .doesNotContain("schemas");
             assertThat(run(ROBOT, 1, "backup", "create", place).err()).contains("all groups");
             run("admin", 0, "permission", "grant", ROBOT, "describe", "--group", "*");
             assertThat(run(ROBOT, 0, "backup", "create", place).err()).doesNotContain("partial");
+            try (HoldfastClient robot = connect(node.address(), ROBOT)) { // the permissions of a mirror's source
+                assertThat(robot.mirrors().describe("orders").partitions()).hasSize(1);
+                assertThat(SchemaCopy.of(robot).check(robot)).isZero();
+            }
 
             run("admin", 0, "declared-queue", "create", "billing");
             assertThat(run(ROBOT, 1, "backup", "create", place).err()).contains("all exchanges");
@@ -107,6 +118,7 @@ class PartialViewTest {
                                 .withDeliverAt(Instant.now().plusSeconds(3600)))
                         .join();
             }
+            admin.schemas().register("own-value", StoredSchemas.avro("a"));
             run("admin", 0, "backup", "create", place);
             MirroredTopic source = admin.mirrors().describe("own");
             MirroredTopic forged = new MirroredTopic(
@@ -132,7 +144,9 @@ class PartialViewTest {
                     .hasMessageContaining("may not alter the cluster");
 
             assertThat(run(ROBOT, 0, "backup", "restore", place, "--topic=own").err())
-                    .contains("left out the offsets of consumer group foreign in own (partition 0 at 0)");
+                    .contains(
+                            "left out the offsets of consumer group foreign in own (partition 0 at 0)",
+                            "left out the schemas");
             run(ROBOT, 0, "backup", "restore", place, "--topic=own", "--resume");
 
             MirroredTopic restored = admin.mirrors().describe("own");
