@@ -62,7 +62,7 @@ class ConnectionAccessIT extends HealthyCluster {
         RegistryCaller registry = RegistryCaller.secured(cluster, tls, "Bearer " + key);
         registry.expect("GET /subjects", "", "[]");
 
-        assertThat(call("watcher", "GET", "/v1/connections?protocol=schema").body())
+        assertThat(call("watcher", "GET", "/v1/connections?protocols=schema").body())
                 .contains("\"schema\"", "\"tenant\"");
         Reference.reachabilityFence(registry); // keeps its connection open
         RegistryCaller.secured(cluster, tls, "Bearer wrong").expectError("GET /subjects", "", 401);

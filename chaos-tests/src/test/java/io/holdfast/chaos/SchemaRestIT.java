@@ -154,13 +154,16 @@ class SchemaRestIT {
     @Test
     void shouldDeleteInTwoSteps() {
         int id = rest.register("gone", avro("Gone", "int"));
+        rest.ok("PUT /config/gone", "{'normalize':true}");
         rest.expectError("DELETE /subjects/gone?permanent=true", "", 40405);
         rest.expect("DELETE /subjects/gone", "", "[1]");
         rest.expectError("DELETE /subjects/gone", "", 40404);
+        rest.expect("GET /config/gone", "", "{'compatibilityLevel':'BACKWARD','normalize':true}");
         rest.ok("GET /schemas/ids/" + id, "");
 
         rest.expect("DELETE /subjects/gone?permanent=True", "", "[1]");
         rest.expectError("GET /schemas/ids/" + id, "", 40403);
+        rest.expectError("GET /config/gone", "", 40408);
     }
 
     @Test

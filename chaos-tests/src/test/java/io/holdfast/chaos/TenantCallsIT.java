@@ -125,7 +125,7 @@ class TenantCallsIT extends TwoTenants {
         }
         for (String part : List.of("", "/schema", "/subjects", "/versions")) {
             assertThat(bank.ok("GET /schemas/ids/" + id + part, "").toString()).contains(BANK);
-            shop.expectError("GET /schemas/ids/" + id + part, "", 40403);
+            shop.expectError("GET /schemas/ids/" + id + part, "", 40301);
         }
         for (String list : List.of("GET /subjects", "GET /schemas")) {
             assertThat(shop.ok(list, "").toString()).contains("shop.typed").doesNotContain("bank.typed");

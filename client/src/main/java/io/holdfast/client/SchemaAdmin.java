@@ -128,7 +128,7 @@ public final class SchemaAdmin {
     }
 
     /**
-     * Deletes all versions of a subject, and its settings.
+     * Deletes all versions of a subject. A permanent deletion also removes its settings.
      *
      * @param permanent false keeps the schemas readable by their ids. True removes versions that were deleted in that way
      * @return the numbers of the versions

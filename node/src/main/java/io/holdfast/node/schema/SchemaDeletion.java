@@ -32,7 +32,9 @@ final class SchemaDeletion {
                                 .map(row -> RegistryRecords.of(
                                         row.toBuilder().setDeleted(true).build()))
                                 .toList());
-        if (!request.hasVersion() && !table.settings(subject).equals(SchemaSettings.getDefaultInstance())) {
+        if (isPermanent
+                && !request.hasVersion()
+                && !table.settings(subject).equals(SchemaSettings.getDefaultInstance())) {
             records.add(RegistryRecords.of(subject, SchemaSettings.getDefaultInstance()));
         }
         return new SchemaChange<>(

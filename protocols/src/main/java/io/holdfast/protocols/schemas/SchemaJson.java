@@ -35,7 +35,8 @@ final class SchemaJson {
         DATA_CONTRACT.forEach(field -> checkUnused(body, field, INVALID_SCHEMA));
         SchemaDefinition.Builder definition = SchemaDefinition.newBuilder().setText(text(body, "schema"));
         if (isUsed(body.path("schemaType"))) {
-            definition.setFormatValue(constant(body, "schemaType", SchemaFormat.getDescriptor(), INVALID_SCHEMA));
+            definition.setFormatValue(constant(
+                    "schemaType", body.path("schemaType").asText(), SchemaFormat.getDescriptor(), INVALID_SCHEMA));
         }
         if (body.hasNonNull("references") && !body.path("references").isArray()) {
             throw ErrorCodes.refusal(INVALID_SCHEMA, "set references to an array");
@@ -97,10 +98,9 @@ final class SchemaJson {
     }
 
     /** The number of the constant that a field names. */
-    static int constant(JsonNode body, String field, EnumDescriptor type, int code) {
+    static int constant(String field, String value, EnumDescriptor type, int code) {
         return constants(type)
-                .filter(constant ->
-                        Ascii.equalsIgnoreCase(name(constant), body.path(field).asText()))
+                .filter(constant -> name(constant).equals(value))
                 .findFirst()
                 .orElseThrow(
                         () -> ErrorCodes.refusal(code, "set " + field + " to one of " + String.join(", ", names(type))))

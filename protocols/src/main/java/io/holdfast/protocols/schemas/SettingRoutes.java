@@ -2,6 +2,7 @@ package io.holdfast.protocols.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.v1.GetSchemaSettingsRequest;
@@ -79,7 +80,10 @@ enum SettingRoutes {
         SchemaSettings.Builder settings = SchemaSettings.newBuilder();
         if (body.hasNonNull(level)) {
             settings.setCompatibilityValue(SchemaJson.constant(
-                    body, level, SchemaCompatibility.getDescriptor(), ErrorCodes.INVALID_COMPATIBILITY));
+                    level,
+                    Ascii.toUpperCase(body.path(level).asText()),
+                    SchemaCompatibility.getDescriptor(),
+                    ErrorCodes.INVALID_COMPATIBILITY));
         }
         if (body.hasNonNull(NORMALIZE)) {
             settings.setNormalize(JsonBodies.flag(body, NORMALIZE));
@@ -88,7 +92,11 @@ enum SettingRoutes {
     }
 
     static CompletableFuture<Response> putMode(RegistryCall call) {
-        int mode = SchemaJson.constant(call.body(), "mode", SchemaMode.getDescriptor(), ErrorCodes.INVALID_MODE);
+        int mode = SchemaJson.constant(
+                "mode",
+                Ascii.toUpperCase(call.body().path("mode").asText()),
+                SchemaMode.getDescriptor(),
+                ErrorCodes.INVALID_MODE);
         return MODE.put(call, SchemaSettings.newBuilder().setModeValue(mode).build());
     }
 
@@ -99,7 +107,9 @@ enum SettingRoutes {
                 .setForce(call.flag("force"))
                 .build();
         return call.answer(
-                SchemaServiceGrpc.getUpdateSchemaSettingsMethod(), request, response -> json(settings, PUT_LEVEL));
+                SchemaServiceGrpc.getUpdateSchemaSettingsMethod(),
+                request,
+                response -> json(response.getEffective(), PUT_LEVEL));
     }
 
     /** The fields of this part that are set. */
