@@ -49,6 +49,7 @@ interface Part {
                 new RetainedPart(),
                 new SessionPart(),
                 new MessageIdPart(),
+                new SchemaPart(),
                 new ClockPart(),
                 new SchedulePart());
     }
