@@ -56,7 +56,7 @@ class ConsolePicturesIT extends SharedCluster {
             }
         }
         try (Browser browser = Browser.open(cluster.httpUrl(1))) {
-            browser.resize(WIDE, 820);
+            browser.resize(WIDE, 830);
             browser.go("topics/sales/records");
             browser.see("\"lamp\"");
             browser.run("document.querySelector('.records li:last-child button').click()");
