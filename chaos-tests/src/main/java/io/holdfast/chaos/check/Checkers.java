@@ -43,6 +43,7 @@ public final class Checkers {
                 new MqttChecker(),
                 new PubSubChecker(),
                 new JmsChecker(),
+                new SchemaChecker(),
                 new MatrixChecker());
         Map<String, Checker> byOperation = new HashMap<>();
         for (Checker checker : all) {

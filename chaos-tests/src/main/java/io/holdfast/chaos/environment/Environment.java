@@ -75,6 +75,10 @@ public interface Environment extends AutoCloseable {
         return afterAmqp(node, 3);
     }
 
+    default String schemaAddress(int node) {
+        return afterAmqp(node, 4);
+    }
+
     private String afterAmqp(int node, int ports) {
         HostAndPort amqp = HostAndPort.fromString(amqpAddress(node));
         return amqp.getHost() + ":" + (amqp.getPort() + ports);

@@ -2,6 +2,7 @@ package io.holdfast.chaos.scenario;
 
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.environment.Wire;
+import io.holdfast.chaos.workload.SchemaWorkload;
 import java.util.List;
 
 /** Scripts in which connections break, or become slow or lossy. */
@@ -18,6 +19,20 @@ final class NetworkScripts {
             run.isolate(node);
             run.calm(3, 8);
             run.joinAll();
+            run.awaitProgress(Scenarios.PROGRESS);
+        }
+    }
+
+    static void registryLeaders(Run run) throws Exception {
+        for (int round = 0; run.goesOn() || round < 2; round++) {
+            run.isolate(run.leader(SchemaWorkload.TOPIC));
+            run.calm(3, 8);
+            run.joinAll();
+            run.awaitProgress(Scenarios.PROGRESS);
+            List<Integer> victims = round % 2 == 0 ? List.of(run.leader(SchemaWorkload.TOPIC)) : run.shuffled();
+            run.kill(victims);
+            run.calm(0.2, 3);
+            run.startAll(victims);
             run.awaitProgress(Scenarios.PROGRESS);
         }
     }

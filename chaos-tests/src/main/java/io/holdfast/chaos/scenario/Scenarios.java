@@ -24,6 +24,7 @@ import io.holdfast.chaos.workload.PrintedWorkload;
 import io.holdfast.chaos.workload.PubSubWorkload;
 import io.holdfast.chaos.workload.QueueShape;
 import io.holdfast.chaos.workload.QueueWorkload;
+import io.holdfast.chaos.workload.SchemaWorkload;
 import io.holdfast.chaos.workload.Workload;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +44,8 @@ public final class Scenarios {
     };
 
     /** For scenarios in which the cluster never goes back to an earlier state. */
-    private static final Workload.Maker[] ALL_WITH_JMS = ObjectArrays.concat(ALL_PROTOCOLS, JmsWorkload::new);
+    private static final Workload.Maker[] ALL_WITHOUT_ROLLBACK = ObjectArrays.concat(
+            ALL_PROTOCOLS, new Workload.Maker[] {JmsWorkload::new, SchemaWorkload::new}, Workload.Maker.class);
 
     private static final List<Scenario> ALL = List.of(
             Scenario.of("health", "no faults: shows what fails without them", run -> {
@@ -56,7 +58,7 @@ public final class Scenarios {
                             "kill -9 of a leader, the metadata leader, a minority, a majority, and all nodes",
                             ProcessScripts::kills,
                             PROCESSES)
-                    .withProtocols(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITHOUT_ROLLBACK),
             Scenario.of(
                             "kill-holder",
                             "kill -9 of the node whose AMQP consumer holds a message; another consumer must get it at once",
@@ -115,7 +117,7 @@ public final class Scenarios {
                             "a node, a leader or the metadata leader is cut off from the others, but not from clients",
                             NetworkScripts::partitions,
                             LINKS)
-                    .withProtocols(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITHOUT_ROLLBACK),
             Scenario.of(
                     "partition-one-way",
                     "a leader can send but not receive, or receive but not send",
@@ -149,13 +151,13 @@ public final class Scenarios {
                             "single nodes and all nodes lose power, and with it all data that was not flushed",
                             run -> PowerScripts.power(run, false),
                             POWER)
-                    .withProtocols(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITHOUT_ROLLBACK),
             Scenario.of(
                             "partition-then-power",
                             "a leader or the metadata leader is cut off; then the same as power, with all nodes first",
                             PowerScripts::partitionThenPower,
                             POWER)
-                    .withProtocols(ALL_WITH_JMS)
+                    .withProtocols(ALL_WITHOUT_ROLLBACK)
                     .smoke(),
             Scenario.of(
                             "power-torn",
@@ -247,6 +249,13 @@ public final class Scenarios {
                             PrintedWorkload.of(PrintedWorkload.Kind.QUEUE),
                             PrintedWorkload.of(PrintedWorkload.Kind.STREAM)),
             Scenario.of(
+                            "schemas",
+                            "clients register schemas at all nodes; the registry's leader is cut off or killed, or all nodes are killed",
+                            NetworkScripts::registryLeaders,
+                            PROCESSES,
+                            LINKS)
+                    .with(SchemaWorkload::new),
+            Scenario.of(
                     "members",
                     "nodes are added and removed, also the metadata leader; another node is killed meanwhile",
                     run -> ReplicaScripts.members(run, ProcessScripts::killAndStart),
@@ -301,7 +310,7 @@ public final class Scenarios {
                             "each node in turn gets an empty disk as soon as the one before is ready",
                             ProcedureScripts::replaceDisks,
                             FILES)
-                    .withProtocols(ALL_WITH_JMS),
+                    .withProtocols(ALL_WITHOUT_ROLLBACK),
             Scenario.of(
                             "lost-majority",
                             "two nodes are lost; the survivor is killed during its recovery, and an old node returns",
