@@ -22,7 +22,7 @@ final class MemoryWatch {
 
     private static final Pattern FILES = Pattern.compile("(?m)^holdfast_(upload_files)_bytes (\\S+)$");
     /** These shares stay in use without clients. */
-    private static final Pattern KEPT = Pattern.compile(".*_cache|.*_buffers|raft_index|state");
+    private static final Pattern KEPT = Pattern.compile(".*_cache|.*_buffers|raft_index|state|schemas");
 
     private final TestCluster cluster;
     private final Map<String, Long> idle;

@@ -27,7 +27,7 @@ abstract class ProtocolClients {
     abstract List<Script> uploads(String body) throws IOException;
 
     /** Requests of the same size that publish nothing. The node has accepted each of them once. */
-    List<Script> otherUploads(String body) {
+    List<Script> otherUploads(String body) throws IOException {
         return List.of();
     }
 
