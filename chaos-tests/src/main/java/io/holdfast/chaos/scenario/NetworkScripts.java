@@ -26,7 +26,8 @@ final class NetworkScripts {
     static void registryLeaders(Run run) throws Exception {
         for (int round = 0; run.goesOn() || round < 2; round++) {
             run.isolate(run.leader(SchemaWorkload.TOPIC));
-            run.calm(3, 8);
+            // Longer than a request waits for the old leader, so that clients also reach the new one.
+            run.calm(14, 18);
             run.joinAll();
             run.awaitProgress(Scenarios.PROGRESS);
             List<Integer> victims = round % 2 == 0 ? List.of(run.leader(SchemaWorkload.TOPIC)) : run.shuffled();
