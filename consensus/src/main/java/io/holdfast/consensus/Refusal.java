@@ -74,9 +74,12 @@ public final class Refusal extends RuntimeException {
      * @param leader node that leads; 0 if unknown
      */
     public static Refusal notLeader(WriteOutcome outcome, int leader, String leaderAddress) {
-        String message = leader == 0
+        String advice = leader == 0
                 ? "try again in a moment: no leader is known"
                 : "send it to node " + leader + ", which leads this partition";
+        String message = outcome == WriteOutcome.WRITE_OUTCOME_UNKNOWN
+                ? "repeat the request if that is safe, or check what is stored: the leader has changed meanwhile"
+                : advice;
         Map<String, String> facts = leader == 0
                 ? Map.of()
                 : Map.of("leader_node", Integer.toString(leader), "leader_address", leaderAddress);

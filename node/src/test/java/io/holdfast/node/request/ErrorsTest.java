@@ -46,6 +46,17 @@ class ErrorsTest {
     }
 
     @Test
+    void shouldNotAdviseToSendAWriteAgainThatMayBeStored() {
+        assertThat(Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_UNKNOWN, 2, "b:7400")
+                        .message())
+                .contains("check what is stored")
+                .doesNotContain("send it");
+        assertThat(Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 2, "b:7400")
+                        .message())
+                .contains("send it to node 2");
+    }
+
+    @Test
     void shouldNotTakeATimeoutForAFaultOfTheNode() {
         Refusal refusal = Errors.refusal(new TimeoutException());
 
