@@ -6,7 +6,7 @@
 #   SCHEMAS="1 1000" BENCH_WORK=/dev/shm/bench bench/schemas.sh
 #
 # Each registration waits for a flush, so a folder in memory shortens the run. The node is that of `holdfast dev`, whose code is warm
-# after seconds. It has 4 GB of heap, because the registry may use only a twentieth.
+# after seconds. It has 4 GB of heap, so that larger counts fit too.
 . "$(dirname "$0")/lib.sh"
 
 start_node() {
