@@ -67,7 +67,8 @@ class DocumentedTasksTest {
                 "operate/backup.md",
                 "operate/upgrade.md",
                 "operate/repair.md");
-        assertThat(run(pages, "queue create orders billing")).isGreaterThan(25);
+        assertThat(run(pages, "queue create orders billing", "schema config --compatibility full"))
+                .isGreaterThan(25);
     }
 
     @Test
@@ -108,7 +109,7 @@ class DocumentedTasksTest {
     }
 
     /** @return the number of commands that have run */
-    private int run(List<String> pages, String preparation) throws Exception {
+    private int run(List<String> pages, String... preparations) throws Exception {
         List<String> commands = new ArrayList<>();
         for (String page : pages) {
             commands.addAll(commands(page));
@@ -117,9 +118,11 @@ class DocumentedTasksTest {
             for (String command : List.of(
                     "holdfast topic create orders",
                     "seq 20 | holdfast produce orders",
-                    "holdfast consume orders --group audit -n 1",
-                    "holdfast " + preparation)) {
+                    "holdfast consume orders --group audit -n 1")) {
                 run(command, node);
+            }
+            for (String preparation : preparations) {
+                run("holdfast " + preparation, node);
             }
             for (String command : commands) {
                 run(command, node);
