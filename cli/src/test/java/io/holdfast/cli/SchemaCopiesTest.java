@@ -317,6 +317,13 @@ class SchemaCopiesTest {
             main.send("orders");
 
             assertThat(mirror.admittedEnd("orders")).isEqualTo(1);
+
+            main.send(ProducerRecord.of("orders", null, new byte[1])
+                    .withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
+            assertThatThrownBy(() -> mirror.admittedScheduled("orders")).hasMessageContaining("wait for their schemas");
+            standby.catchUp(main, "*");
+            mirror.stepGate();
+            assertThat(mirror.admittedScheduled("orders")).isOne();
         }
     }
 

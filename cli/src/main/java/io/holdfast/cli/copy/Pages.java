@@ -36,19 +36,30 @@ public final class Pages {
 
     /** @param export returns the page for a token, which is empty for the first */
     public static Stream<byte[]> of(Function<String, ExportedPage> export) {
-        return of(export, ExportedPage::nextPage, ExportedPage::items);
+        return of(export, () -> {});
+    }
+
+    /** @param afterRead runs between the read of a page that has items and their use */
+    public static Stream<byte[]> of(Function<String, ExportedPage> export, Runnable afterRead) {
+        return of(export, ExportedPage::nextPage, ExportedPage::items, afterRead);
     }
 
     /** Without those of a later topic with the same name. */
     public static Stream<ScheduledRecord> scheduled(HoldfastClient cluster, Topic topic) {
+        return scheduled(cluster, topic, () -> {});
+    }
+
+    public static Stream<ScheduledRecord> scheduled(HoldfastClient cluster, Topic topic, Runnable afterRead) {
         return of(
                         token -> cluster.schedules().list(topic.name(), token, SCHEDULED_RECORDS),
                         ScheduledPage::nextPage,
-                        ScheduledPage::records)
+                        ScheduledPage::records,
+                        afterRead)
                 .filter(one -> one.id().endsWith("-" + topic.id()));
     }
 
-    private static <P, T> Stream<T> of(Function<String, P> read, Function<P, String> next, Function<P, List<T>> items) {
+    private static <P, T> Stream<T> of(
+            Function<String, P> read, Function<P, String> next, Function<P, List<T>> items, Runnable afterRead) {
         return Streams.stream(Iterators.concat(new AbstractIterator<Iterator<T>>() {
             private @Nullable String token = "";
 
@@ -59,7 +70,11 @@ public final class Pages {
                 }
                 P page = read.apply(token);
                 token = Strings.emptyToNull(next.apply(page));
-                return items.apply(page).iterator();
+                List<T> found = items.apply(page);
+                if (!found.isEmpty()) {
+                    afterRead.run();
+                }
+                return found.iterator();
             }
         }));
     }

@@ -24,6 +24,10 @@ public record RegistryEnd(long topicId, long offset) {
         }
     }
 
+    public boolean covers(RegistryEnd other) {
+        return other.offset == 0 || (topicId == other.topicId && offset >= other.offset);
+    }
+
     public boolean isCurrentIn(HoldfastClient cluster) {
         return equals(topicId == 0 ? of(cluster) : nowIn(cluster));
     }

@@ -15,6 +15,7 @@ import io.holdfast.client.MirroredTopic;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * so the process can end anywhere. For one thread.
  */
 final class MirrorRun implements AutoCloseable {
+    private static final Duration SCHEMA_WAIT = Duration.ofSeconds(10);
     private static final long PAUSE_MS_MIN = 500;
     private static final long PAUSE_MS_MAX = 10_000;
 
@@ -64,7 +66,7 @@ final class MirrorRun implements AutoCloseable {
         schemas = new SchemaGate(client, source, choice);
         reader = new RecordReader(source, schemas);
         state = new SourceState(client, source, choice, notes);
-        slow = new SlowCopy(state);
+        slow = new SlowCopy(new SourceState(client, source, choice, notes, () -> schemas.awaitCopied(SCHEMA_WAIT)));
     }
 
     /** Lets rounds include the topics whose promotion has begun. */

@@ -3,23 +3,29 @@ package io.holdfast.cli.mirror;
 import io.holdfast.cli.copy.RegistryEnd;
 import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.mirror.MirrorSource.Chunk;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.client.WriteOutcome;
 import io.holdfast.consensus.metadata.SchemaTopic;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets no record reach the target before its schema. A schema is registered before its records are written. So a record may pass once the
- * target has the source's registry up to an end that was read after the record. One thread calls {@link #step}, and another the rest.
+ * target has the source's registry up to an end that was read after the record. One thread calls {@link #step}, and others the rest.
  */
 final class SchemaGate {
     static final String WAY_OUT = "If the records need no schemas, add --except " + SchemaTopic.NAME;
+
+    private static final Duration CHECK_EVERY = Duration.ofMillis(50);
 
     private final HoldfastClient target;
     private final @Nullable HoldfastClient source;
@@ -95,6 +101,22 @@ final class SchemaGate {
 
     boolean isBehind() {
         return isBehind;
+    }
+
+    /** Waits until the target has the schemas that the source has now, or throws. */
+    void awaitCopied(Duration patience) {
+        if (source == null || !choice.needsSchemas()) {
+            return;
+        }
+        RegistryEnd needed = RegistryEnd.of(source);
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (!passed.registry.covers(needed)) {
+            if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
+                throw new HoldfastException(
+                        ErrorReason.UNAVAILABLE, WriteOutcome.NOT_APPLIED, "they wait for their schemas");
+            }
+            LockSupport.parkNanos(CHECK_EVERY.toNanos());
+        }
     }
 
     /** Whether a read from this offset can bring records that may pass. */

@@ -27,9 +27,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The source of a mirror as an {@link Original}. Kafka has only offsets. Any thread. */
-record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes) implements Original {
+/**
+ * The source of a mirror as an {@link Original}. Kafka has only offsets. Any thread.
+ *
+ * @param awaitSchemas runs after each read of messages that are in no log
+ */
+record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes, Runnable awaitSchemas)
+        implements Original {
     private static final Set<Part> OF_LEVEL_FOUR = EnumSet.of(Part.SCHEDULED, Part.RETAINED, Part.SESSIONS);
+
+    /** For callers that copy no messages, or that have copied the schemas of a source without writers. */
+    SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes) {
+        this(target, source, choice, notes, () -> {});
+    }
 
     /** Copies those of the parts that the source has, and that the target can take. */
     CopyFailures copy(List<CopiedTopic> topics, Set<Part> parts) throws IOException {
@@ -94,12 +104,12 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
 
     @Override
     public Stream<ScheduledRecord> scheduled(MirroredTopic topic) {
-        return Pages.scheduled(cluster(), topic.status().topic());
+        return Pages.scheduled(cluster(), topic.status().topic(), awaitSchemas);
     }
 
     @Override
     public Stream<byte[]> retained() {
-        return Pages.of(cluster().backups()::exportRetained);
+        return Pages.of(cluster().backups()::exportRetained, awaitSchemas);
     }
 
     @Override

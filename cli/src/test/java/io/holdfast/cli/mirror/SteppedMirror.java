@@ -3,6 +3,7 @@ package io.holdfast.cli.mirror;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** A mirror whose rounds a test starts. */
@@ -41,6 +42,14 @@ public final class SteppedMirror implements AutoCloseable {
                 .mapToLong(batch -> batch.endOffset())
                 .max()
                 .orElse(0);
+    }
+
+    /** How many scheduled records could be copied now. Throws if they wait. */
+    public int admittedScheduled(String topic) {
+        return new SourceState(target, source, choice, new Notes(), () -> gate.awaitCopied(Duration.ZERO))
+                .scheduled(source.client().mirrors().describe(topic))
+                .toList()
+                .size();
     }
 
     @Override
