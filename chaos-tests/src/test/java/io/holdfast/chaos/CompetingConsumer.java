@@ -3,9 +3,11 @@ package io.holdfast.chaos;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.record.DeclaredNames.GROUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.CodedInputStream;
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
@@ -14,7 +16,9 @@ import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.SettleRequest;
 import io.nats.client.api.ConsumerConfiguration;
 import jakarta.jms.Session;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -222,11 +226,18 @@ enum CompetingConsumer {
         MqttDialogue device = new MqttDialogue(queue.node.mqttAddress(1), SocketFactory.getDefault());
         device.send(String.format(Locale.ROOT, "10 'MQTT 05 02 0000 [ 21 %04x ] '", terms.room))
                 .expectStart("20 00 00");
-        device.send("82 0001 [ ] '$share/workers/" + queue.name + " 01").expect("90 0001 [ ] 01");
+        device.send("82 0001 [ ] '$share/workers/" + queue.name + " 01");
+        // MQTT permits messages before the SUBACK.
+        Deque<String> early = new ArrayDeque<>();
+        String answer = device.next();
+        for (; answer.startsWith("3"); answer = device.next()) {
+            early.add(answer);
+        }
+        assertThat(answer).isEqualTo(MqttDialogue.hex("90 0001 [ ] 01"));
         return new Worker(
                 () -> {
-                    CodedInputStream packet =
-                            CodedInputStream.newInstance(HexFormat.of().parseHex(device.next()));
+                    CodedInputStream packet = CodedInputStream.newInstance(
+                            HexFormat.of().parseHex(early.isEmpty() ? device.next() : early.remove()));
                     packet.skipRawBytes(3 + queue.name.length());
                     String id = HexFormat.of().formatHex(packet.readRawBytes(2));
                     packet.skipRawBytes(packet.readRawVarint32()); // properties
