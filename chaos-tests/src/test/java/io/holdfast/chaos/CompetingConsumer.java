@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.CodedInputStream;
-import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
