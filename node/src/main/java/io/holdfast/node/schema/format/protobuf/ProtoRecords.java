@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -33,21 +34,22 @@ final class ProtoRecords {
     /** An escaped backslash, or a character that the library escapes for HTML. */
     private static final Pattern HTML_ESCAPE = Pattern.compile("\\\\(?:\\\\|u00(26|27|3c|3d|3e))");
 
+    private static final Predicate<Descriptor> ALL_TYPES = type -> true;
+    private static final Predicate<Descriptor> DECLARED_TYPES =
+            type -> !type.getOptions().getMapEntry();
+
     private ProtoRecords() {}
 
     static String decode(FileDescriptor file, ByteBuffer payload) {
         BoundedText json = new BoundedText();
         try {
-            CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
-            in.setRecursionLimit(DEPTH_MAX);
-            Descriptor type = readIndexes(file, in);
+            DynamicMessage message = parse(file, payload);
             JsonFormat.printer()
-                    .usingTypeRegistry(typesOfAny(type))
+                    .usingTypeRegistry(typesOfAny(message.getDescriptorForType()))
                     .preservingProtoFieldNames()
                     .alwaysPrintFieldsWithNoPresence()
                     .omittingInsignificantWhitespace()
-                    .appendTo(DynamicMessage.parseFrom(type, in), json);
-            in.checkLastTagWas(0);
+                    .appendTo(message, json);
         } catch (IOException | RuntimeException e) {
             throw new SchemaException("cannot decode the record: " + e.getMessage(), e);
         }
@@ -57,30 +59,45 @@ final class ProtoRecords {
                         escape.group(1) == null ? "$0" : Character.toString(Integer.parseInt(escape.group(1), 16)));
     }
 
-    private static Descriptor readIndexes(FileDescriptor file, CodedInputStream in) throws IOException {
+    /** Serializers disagree on whether the entry of a map has an index. It has one, unless only the other message fits the bytes. */
+    private static DynamicMessage parse(FileDescriptor file, ByteBuffer payload) throws IOException {
+        for (Predicate<Descriptor> hasIndex : List.of(ALL_TYPES, DECLARED_TYPES)) {
+            try {
+                DynamicMessage message = parse(file, payload, hasIndex);
+                if (DECLARED_TYPES.test(message.getDescriptorForType())
+                        && message.getUnknownFields().asMap().isEmpty()) {
+                    return message;
+                }
+            } catch (IOException e) {
+                // The last attempt reports it.
+            }
+        }
+        DynamicMessage message = parse(file, payload, ALL_TYPES);
+        return DECLARED_TYPES.test(message.getDescriptorForType()) ? message : parse(file, payload, DECLARED_TYPES);
+    }
+
+    private static DynamicMessage parse(FileDescriptor file, ByteBuffer payload, Predicate<Descriptor> hasIndex)
+            throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+        in.setRecursionLimit(DEPTH_MAX);
         int count = in.readSInt32();
         if (count < 0) {
             throw new IOException("it does not begin with message indexes");
         }
         Descriptor type = at(file.getMessageTypes(), count == 0 ? 0 : in.readSInt32());
         for (int i = 1; i < count; i++) {
-            type = at(type.getNestedTypes(), in.readSInt32());
+            type = at(type.getNestedTypes().stream().filter(hasIndex).toList(), in.readSInt32());
         }
-        return type;
+        DynamicMessage message = DynamicMessage.parseFrom(type, in);
+        in.checkLastTagWas(0);
+        return message;
     }
 
     private static Descriptor at(List<Descriptor> types, int index) throws IOException {
         if (index < 0 || index >= types.size()) {
             throw new IOException("the schema has no message with the index " + index);
         }
-        // No record is the entry of a map, so such an index is from a serializer that does not count entries.
-        return types.get(index).getOptions().getMapEntry()
-                ? at(
-                        types.stream()
-                                .filter(type -> !type.getOptions().getMapEntry())
-                                .toList(),
-                        index)
-                : types.get(index);
+        return types.get(index);
     }
 
     static byte[] encode(Descriptor type, String json) {

@@ -181,6 +181,16 @@ class ProtobufSchemaTest {
     }
 
     @Test
+    void shouldFindANestedMessageWhetherOrNotItsSerializerCountsTheEntriesOfMaps() {
+        ParsedSchema schema = proto3(
+                "message A { map<string, string> m = 1; message B { string b = 1; } message C { int32 c = 1; } }");
+
+        assertThat(schema.decode(ByteBuffer.wrap(new byte[] {4, 0, 2, 10, 1, 'x'})))
+                .isEqualTo("{\"b\":\"x\"}");
+        assertThat(schema.decode(ByteBuffer.wrap(new byte[] {4, 0, 2, 8, 5}))).isEqualTo("{\"c\":5}");
+    }
+
+    @Test
     void shouldRefuseBadRecords() throws IOException {
         ParsedSchema schema = parse(source("order.proto"));
 
