@@ -3,7 +3,7 @@ import { call } from './api.js';
 
 /**
  * What the node says about a key or value that begins with the id of a schema. The JSON stays text, so its numbers stay exact.
- * @typedef {{id: number, subject: string, version: number, json: string, error: string}} Decoded
+ * @typedef {{id: number, subject: string, version: number, json: string, error: string, skipped?: boolean}} Decoded
  * @typedef {{done: Promise<Decoded>, result?: Decoded, failure?: Error}} Decoding `failure` says why the node gave no result
  * @typedef {{base64: string, resolve: (result: Decoded) => void, reject: (failure: unknown) => void}} Waiting
  */
@@ -11,8 +11,6 @@ import { call } from './api.js';
 const REQUEST_VALUES_MAX = 500;
 const REQUEST_CHARACTERS_MAX = 256 << 10;
 const REQUEST_MS_MAX = 20_000;
-/** How the error of a value begins if the answer had no room for it. */
-const NO_ROOM = 'send fewer values';
 const WAITING_MAX = 5000;
 const RECENT_MAX = 200;
 
@@ -87,5 +85,5 @@ async function send(batch) {
   /** @type {{values: Decoded[]}} */
   const { values } = await call('POST', '/v1/schemas:decode', { body, signal: AbortSignal.timeout(REQUEST_MS_MAX) });
   const hasProgress = values.some((value) => value.json);
-  batch.forEach((one, i) => (hasProgress && values[i].error.startsWith(NO_ROOM) ? waiting.push(one) : one.resolve(values[i])));
+  batch.forEach((one, i) => (hasProgress && values[i].skipped ? waiting.push(one) : one.resolve(values[i])));
 }

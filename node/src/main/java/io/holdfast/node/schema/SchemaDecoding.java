@@ -55,8 +55,11 @@ final class SchemaDecoding {
     private record Slot(ByteBuffer value, DecodedValue.Builder result) {}
 
     private void fillAll(int id, List<Slot> slots) {
+        if (isLate()) {
+            slots.forEach(SchemaDecoding::skip);
+            return;
+        }
         try {
-            checkBudget();
             SchemaVersionRow version = scope.readableVersion(id);
             SchemaRow row = scope.table().schema(id);
             ParsedSchema schema = scope.parseReadable(row);
@@ -73,11 +76,15 @@ final class SchemaDecoding {
     }
 
     private void fill(Slot slot, ParsedSchema schema) {
+        if (isLate()) {
+            skip(slot);
+            return;
+        }
         try {
-            checkBudget();
             String json = schema.decode(SchemaFraming.payload(slot.value));
             if (json.length() > charsLeft) {
-                throw new SchemaException(TOO_MUCH);
+                skip(slot);
+                return;
             }
             charsLeft -= json.length();
             slot.result.setJson(json);
@@ -86,10 +93,12 @@ final class SchemaDecoding {
         }
     }
 
-    private void checkBudget() {
-        if (System.nanoTime() - startNanos > TIME_MAX.toNanos()) {
-            throw new SchemaException(TOO_MUCH);
-        }
+    private boolean isLate() {
+        return System.nanoTime() - startNanos > TIME_MAX.toNanos();
+    }
+
+    private static void skip(Slot slot) {
+        slot.result.setSkipped(true).setError(TOO_MUCH);
     }
 
     private static void fail(Slot slot, RuntimeException failure) {

@@ -271,6 +271,7 @@ class SchemaRulesTest {
         assertThat(values)
                 .map(value -> !value.getError().isEmpty())
                 .containsExactly(false, true, true, false, true, false);
+        assertThat(values).map(DecodedValue::getSkipped).containsExactly(false, false, false, false, true, false);
     }
 
     private List<DecodedValue> decode(byte[]... values) {
