@@ -1,7 +1,7 @@
 package io.holdfast.cli.local;
 
 import com.google.common.net.HostAndPort;
-import io.holdfast.pem.PemFile;
+import io.holdfast.pem.TlsSockets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -10,13 +10,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +32,7 @@ public final class LocalHttp {
         try {
             HttpURLConnection http = open(authority == null ? "http" : "https", node.host(), node.http());
             if (authority != null && http instanceof HttpsURLConnection https) {
-                https.setSSLSocketFactory(trusting(authority));
+                https.setSSLSocketFactory(TlsSockets.trusting(authority));
             }
             return reason(http);
         } catch (IOException | GeneralSecurityException e) {
@@ -57,7 +52,7 @@ public final class LocalHttp {
     private static String whyNotReadyWithTls(String host, int port) {
         try {
             HttpsURLConnection https = (HttpsURLConnection) open("https", host, port);
-            https.setSSLSocketFactory(sockets(new AnyCertificate()));
+            https.setSSLSocketFactory(TlsSockets.of(new AnyCertificate()));
             https.setHostnameVerifier((name, session) -> true);
             return reason(https);
         } catch (IOException | GeneralSecurityException e) {
@@ -81,23 +76,6 @@ public final class LocalHttp {
             String text = body == null ? "" : new String(body.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8);
             return text.isBlank() ? "status " + http.getResponseCode() : text.strip();
         }
-    }
-
-    private static SSLSocketFactory trusting(Path authority) throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (X509Certificate one : PemFile.read(authority).certificates()) {
-            store.setCertificateEntry("authority " + store.size(), one);
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        return sockets(trust.getTrustManagers());
-    }
-
-    private static SSLSocketFactory sockets(TrustManager... trust) throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust, null);
-        return context.getSocketFactory();
     }
 
     private static final class AnyCertificate implements X509TrustManager {

@@ -4,23 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.text.TextFile;
-import java.io.ByteArrayInputStream;
+import io.holdfast.pem.TlsSockets;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,21 +87,10 @@ final class SchemaImportCommand implements Callable<Integer> {
     }
 
     private static SSLSocketFactory trusting(Path file) throws IOException {
-        byte[] pem = TextFile.read(file, 1).getBytes(UTF_8);
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate one :
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem))) {
-                store.setCertificateEntry("authority-" + store.size(), one);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, trust.getTrustManagers(), null);
-            return tls.getSocketFactory();
+            return TlsSockets.trusting(file);
         } catch (GeneralSecurityException e) {
-            throw new IOException("check --from-ca: " + file + " has no certificates in the format PEM", e);
+            throw new IOException("check --from-ca: " + e.getMessage(), e);
         }
     }
 }
