@@ -3,6 +3,7 @@ package io.holdfast.cli.copy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.StoredBatches;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaSettingsRow;
@@ -19,8 +20,6 @@ import java.util.TreeMap;
 /** The last row of each key in the topic of a schema registry. See docs/formats/schemas.md. For one thread. */
 final class RegistryRows {
     private static final int READ_BYTES = 1 << 20;
-    /** A longer step is the skip of a recovery, which can have lost rows. */
-    private static final long GROWTH_MAX = 100_000_000;
 
     final Map<Integer, SchemaRow> schemas = new TreeMap<>();
     final Map<String, NavigableMap<Integer, SchemaVersionRow>> subjects = new TreeMap<>();
@@ -35,7 +34,7 @@ final class RegistryRows {
         }
         if (end.topicId() != read.topicId()
                 || end.offset() < read.offset()
-                || end.offset() - read.offset() > GROWTH_MAX) {
+                || SchemaTopic.isSkip(read.offset(), end.offset())) {
             changes++;
             schemas.clear();
             subjects.clear();

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** Merges the schemas of a backup or a cluster into the registry of one other cluster, which stays in use. For one thread. */
 public final class SchemaCopy {
-    private static final int CALL_ROWS = 128;
+
     private static final int CALL_BYTES = 256 << 10;
 
     private final RegistryRows from = new RegistryRows();
@@ -56,7 +56,9 @@ public final class SchemaCopy {
         List<RegistryRecord> rows = missing(target);
         for (int next = 0; next < rows.size(); ) {
             List<byte[]> call = new ArrayList<>();
-            for (int bytes = 0; next < rows.size() && bytes < CALL_BYTES && call.size() < CALL_ROWS; next++) {
+            for (int bytes = 0;
+                    next < rows.size() && bytes < CALL_BYTES && call.size() < SchemaTopic.BATCH_ROWS_MAX;
+                    next++) {
                 call.add(rows.get(next).toByteArray());
                 bytes += rows.get(next).getSerializedSize();
             }

@@ -7,16 +7,16 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Recoveries;
 import org.jspecify.annotations.Nullable;
 
 /** Promotes read-only topics without their source. Each partition skips the offsets that the source may have used. */
 record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
-    static final long SKIP_MIN = 1_000_000_000;
 
     /** Returns whether it has promoted all. A topic that fails does not hold up the others. */
     boolean run(TopicChoice choice) {
-        if (skip < SKIP_MIN) {
-            throw new IllegalArgumentException("set --skip to at least " + SKIP_MIN);
+        if (skip < Recoveries.SKIP_MIN) {
+            throw new IllegalArgumentException("set --skip to at least " + Recoveries.SKIP_MIN);
         }
         boolean isComplete = true;
         for (MirrorStatus topic : choice.in(client)) {

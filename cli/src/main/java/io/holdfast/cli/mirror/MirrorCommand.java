@@ -8,6 +8,7 @@ import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.exchange.Listing;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ public final class MirrorCommand extends CommandGroup {
             @Option(
                             names = "--skip",
                             paramLabel = "N",
-                            defaultValue = "" + ForcedPromotion.SKIP_MIN,
+                            defaultValue = "" + Recoveries.SKIP_MIN,
                             description =
                                     "With --force: more offsets than the source can have used since the last report. Default and minimum: ${DEFAULT-VALUE}.")
                     long skip,

@@ -31,6 +31,9 @@ public record Recoveries(List<ForgottenTransaction> forgotten) implements Metada
             .thenComparing(Survivor::getLastIndex)
             .thenComparing(one -> -one.getNodeId());
 
+    /** A recovery or a forced promotion skips at least so many offsets. */
+    public static final long SKIP_MIN = 1_000_000_000;
+
     private static final int FORGOTTEN_KEPT = 1_000;
 
     static Recoveries of(MetadataImageRow snapshot) {

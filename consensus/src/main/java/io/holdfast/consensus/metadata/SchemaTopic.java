@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaTopic {
     public static final String NAME = "holdfast-schemas";
     public static final String RESERVED = "choose another topic: '" + NAME + "' belongs to the schema registry";
+    /** So many rows with the longest subject fit a batch. Only the deletion of a subject can need several batches. */
+    public static final int BATCH_ROWS_MAX = 128;
+
     private static final String MARK = "holdfast.schema.registry";
 
     /** Tombstones stay, so that neither a mirror nor a backup can be too far behind. */
@@ -34,6 +37,11 @@ public final class SchemaTopic {
 
     public static boolean isRegistry(String name, Map<String, String> kafkaSettings) {
         return name.equals(NAME) && kafkaSettings.containsKey(MARK);
+    }
+
+    /** Whether the end of the topic has moved so far that a recovery has skipped offsets. Rows can then be lost. */
+    public static boolean isSkip(long oldEnd, long newEnd) {
+        return newEnd - oldEnd >= Recoveries.SKIP_MIN / 2;
     }
 
     /** Refuses a command that concerns the registry's topic. */

@@ -94,8 +94,8 @@ final class RecoveryOperations {
         if (request.getLostNodesCount() == 0) {
             throw Refusal.invalid("name the nodes whose data are lost");
         }
-        if (request.getSkip() != 0 && (request.getSkip() < RecoveryPlanner.SKIP_MIN || request.getSkip() > SKIP_MAX)) {
-            throw Refusal.invalid("skip from " + RecoveryPlanner.SKIP_MIN + " to " + SKIP_MAX + " offsets");
+        if (request.getSkip() != 0 && (request.getSkip() < Recoveries.SKIP_MIN || request.getSkip() > SKIP_MAX)) {
+            throw Refusal.invalid("skip from " + Recoveries.SKIP_MIN + " to " + SKIP_MAX + " offsets");
         }
         if (request.getAcceptEmpty() && request.getSkip() == 0) {
             throw Refusal.invalid(

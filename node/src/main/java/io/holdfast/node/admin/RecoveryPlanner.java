@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the partitions that have lost their majority, from the answers of the nodes. A pure function of its constructor's arguments. */
 final class RecoveryPlanner {
-    static final long SKIP_MIN = 1_000_000_000;
 
     private final MetadataImage image;
     private final PlanRecoveryRequest request;
@@ -64,7 +63,7 @@ final class RecoveryPlanner {
         this.request = request;
         this.named = new TreeSet<>(request.getLostNodesList());
         this.answers = answers;
-        command.setSkip(Math.max(SKIP_MIN, request.getSkip()));
+        command.setSkip(Math.max(Recoveries.SKIP_MIN, request.getSkip()));
         answers.values().forEach(answer -> answer.replicas.forEach(this::addSurvivor));
         image.nodes()
                 .values()

@@ -3,6 +3,7 @@ package io.holdfast.node.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.internal.v1.PartitionAssignment;
@@ -18,8 +19,6 @@ import java.util.random.RandomGenerator;
  * further ids in records and clients, so it begins a new one far above.
  */
 final class SchemaIds {
-    /** A recovery skips at least so many offsets. Compaction leaves no gap of this size. */
-    static final long SKIPPED_OFFSETS_MIN = 1_000_000_000;
 
     static final int JUMP_MIN = 1_000_000;
     private static final int JUMP_MAX = 10_000_000;
@@ -60,7 +59,7 @@ final class SchemaIds {
 
     /** Returns the schema with a new id. */
     SchemaRow assign(SchemaTable table, SchemaRow schema) {
-        long skips = table.end() / SKIPPED_OFFSETS_MIN;
+        long skips = table.end() / Recoveries.SKIP_MIN;
         long series =
                 Hashing.sha256().hashString(identity.get() + "/" + skips, UTF_8).asLong();
         int last = table.lastIdBy(series);

@@ -3,6 +3,7 @@ package io.holdfast.node.schema;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes rows of another registry, unless one changes the meaning of an id, a version or a reference. Like a restore, it parses no schema. */
 final class SchemaMerge {
-    private static final int ROWS_MAX = 128;
 
     private final SchemaTable table;
     private final Map<Integer, SchemaRow> newSchemas = new HashMap<>();
@@ -29,8 +29,8 @@ final class SchemaMerge {
     }
 
     static SchemaChange<MergeSchemasResponse> decide(SchemaTable table, MergeSchemasRequest request) {
-        if (request.getRowsCount() > ROWS_MAX) {
-            throw Refusal.invalid("merge at most " + ROWS_MAX + " rows at a time");
+        if (request.getRowsCount() > SchemaTopic.BATCH_ROWS_MAX) {
+            throw Refusal.invalid("merge at most " + SchemaTopic.BATCH_ROWS_MAX + " rows at a time");
         }
         SchemaMerge merge = new SchemaMerge(table);
         for (ByteString bytes : request.getRowsList()) {

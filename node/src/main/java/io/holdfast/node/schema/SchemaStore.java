@@ -129,8 +129,7 @@ final class SchemaStore {
                         page -> {
                             // The metadata can tell of a recovery later than the log does.
                             long end = target.table.end();
-                            boolean mayHaveLostRecords =
-                                    end > 0 && page.getHighWatermark() - end >= SchemaIds.SKIPPED_OFFSETS_MIN / 2;
+                            boolean mayHaveLostRecords = end > 0 && SchemaTopic.isSkip(end, page.getHighWatermark());
                             if (mayHaveLostRecords || !target.lineage.equals(Lineage.of(log.topic()))) {
                                 return load();
                             }

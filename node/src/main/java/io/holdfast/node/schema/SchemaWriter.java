@@ -2,6 +2,7 @@ package io.holdfast.node.schema;
 
 import com.google.common.collect.Lists;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
@@ -14,8 +15,6 @@ import java.util.function.Function;
 
 /** Decides about a change and stores it. If another writer was faster, it decides again. It blocks its thread. */
 final class SchemaWriter {
-    /** So many fit a batch with the longest subject. Only the deletion of a subject can have more. */
-    private static final int BATCH_RECORDS_MAX = 128;
 
     private final SchemaStore store;
     private final long tableBytesMax;
@@ -36,7 +35,7 @@ final class SchemaWriter {
             SchemaChange<R> change = rule.apply(loaded.table());
             checkRoom(loaded.table(), change.records());
             try {
-                for (List<RegistryRecord> batch : Lists.partition(change.records(), BATCH_RECORDS_MAX)) {
+                for (List<RegistryRecord> batch : Lists.partition(change.records(), SchemaTopic.BATCH_ROWS_MAX)) {
                     await(store.append(loaded, offset, batch));
                     offset += batch.size();
                 }

@@ -2,6 +2,7 @@ package io.holdfast.node.schema;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
@@ -47,7 +48,7 @@ final class FakeSchemaLog implements SchemaStore.Log {
     /** As a recovery whose survivor ends at the offset. */
     void recoverAt(long offset) {
         truncate(offset);
-        end += SchemaIds.SKIPPED_OFFSETS_MIN;
+        end += Recoveries.SKIP_MIN;
     }
 
     void replace() {
