@@ -54,6 +54,7 @@
     <pubsub.version>1.164.0</pubsub.version>
     <activemq.version>6.3.3</activemq.version>
     <camel.version>4.17.0</camel.version>
+    <rocketmq.version>5.5.0</rocketmq.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.5</junit.version>
     <!-- 2.42.0 is the last Error Prone whose classes load on JDK 17. -->
@@ -281,6 +282,29 @@
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><version>${camel.version}</version></dependency>
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-engine</artifactId><version>${camel.version}</version></dependency>
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-languages</artifactId><version>${camel.version}</version></dependency>
+      <!-- RocketMQ's client, for tests and fault injection, and the few of its 100 libraries that it uses. -->
+      <dependency>
+        <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><version>${rocketmq.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><version>${rocketmq.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-common</artifactId><version>${rocketmq.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-slf4j-api</artifactId><version>1.0.1</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>com.alibaba.fastjson2</groupId><artifactId>fastjson2</artifactId><version>2.0.59</version></dependency>
+      <dependency>
+        <groupId>commons-validator</groupId><artifactId>commons-validator</artifactId><version>1.10.0</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><version>3.2.2</version></dependency>
       <!-- A peer in tests. -->
       <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.26.2</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version></dependency>

@@ -52,6 +52,15 @@
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
+        <!-- RocketMQ's client, and its libraries. -->
+        <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-common</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-slf4j-api</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.alibaba.fastjson2</groupId><artifactId>fastjson2</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>commons-validator</groupId><artifactId>commons-validator</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -16,6 +16,14 @@
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId></dependency>
     <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId></dependency>
+    <!-- RocketMQ's client. Optional, which keeps it out of the archive. Testcontainers brings its commons-lang3 and commons-codec. -->
+    <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-common</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-slf4j-api</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>com.alibaba.fastjson2</groupId><artifactId>fastjson2</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>commons-validator</groupId><artifactId>commons-validator</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><optional>true</optional></dependency>
   </dependencies>
   <build>
     <plugins>
