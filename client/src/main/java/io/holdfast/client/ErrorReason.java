@@ -112,5 +112,7 @@ public enum ErrorReason {
     /** The schema registry has no such subject, version or id. */
     SCHEMA_NOT_FOUND,
     /** The schema is incompatible, or the state of the registry forbids the change. */
-    SCHEMA_CONFLICT
+    SCHEMA_CONFLICT,
+    /** The prepared record has the opposite decision, which stays. */
+    ALREADY_DECIDED
 }

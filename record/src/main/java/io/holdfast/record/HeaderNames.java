@@ -8,6 +8,12 @@ public final class HeaderNames {
     /** When the record is added to the log: milliseconds since 1970, in decimal. */
     public static final String DELIVER_AT_MS = "holdfast-deliver-at-ms";
 
+    /** The producer group of a prepared record, in UTF-8. The commit removes it. */
+    public static final String PREPARED_BY = "holdfast-prepared-by";
+
+    /** When the record was prepared: milliseconds since 1970, in decimal. The leader sets it. */
+    public static final String PREPARED_AT_MS = "holdfast-prepared-at-ms";
+
     /** Identifies the record in a topic with a dedup window: any bytes. */
     public static final String MESSAGE_ID = "holdfast-message-id";
 

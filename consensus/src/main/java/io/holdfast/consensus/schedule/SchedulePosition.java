@@ -11,12 +11,22 @@ import java.util.Comparator;
  */
 public record SchedulePosition(long dueMs, long number) implements Comparable<SchedulePosition> {
     public static final SchedulePosition FIRST = new SchedulePosition(0, 0);
+    /** The due time of all prepared records: the last second of the year 9999. */
+    public static final long NEVER_MS = 253_402_300_799_000L;
 
     private static final Comparator<SchedulePosition> ORDER =
             Comparator.comparingLong(SchedulePosition::dueMs).thenComparingLong(SchedulePosition::number);
 
     public static SchedulePosition of(ScheduleKey key) {
         return new SchedulePosition(key.getDueMs(), key.getNumber());
+    }
+
+    public static SchedulePosition prepared(long number) {
+        return new SchedulePosition(NEVER_MS, number);
+    }
+
+    public boolean isPrepared() {
+        return dueMs == NEVER_MS;
     }
 
     public ScheduleKey toKey() {

@@ -34,6 +34,11 @@ public final class RecordConversion {
 
     private RecordConversion() {}
 
+    /** Whether the record goes into the schedule of its partition: it has a due time, or is prepared. */
+    public static boolean isScheduled(Record record) {
+        return record.hasDeliverAt() || !record.getPreparedBy().isEmpty();
+    }
+
     /** The record that {@link #toApi} has converted. */
     public static LogRecord ofStored(Record record) {
         return toLog(record, 0);

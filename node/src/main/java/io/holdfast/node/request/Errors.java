@@ -205,6 +205,7 @@ public final class Errors {
                     ERROR_REASON_QUEUE_LOCKED,
                     ERROR_REASON_IN_USE,
                     ERROR_REASON_SCHEMA_CONFLICT,
+                    ERROR_REASON_ALREADY_DECIDED,
                     ERROR_REASON_CONSUMER_EXCLUSIVE,
                     ERROR_REASON_TRANSACTION_EXPIRED,
                     ERROR_REASON_TRANSACTION_NOT_OPEN,

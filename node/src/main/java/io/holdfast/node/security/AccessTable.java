@@ -285,6 +285,9 @@ final class AccessTable {
 
         put(ScheduleServiceGrpc.getListScheduledMethod(), topic(ACTION_CONSUME, one -> one.getTopic()));
         put(ScheduleServiceGrpc.getCancelScheduledMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));
+        put(ScheduleServiceGrpc.getCommitPreparedMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));
+        put(ScheduleServiceGrpc.getRollBackPreparedMethod(), topic(ACTION_PUBLISH, one -> one.getTopic()));
+        put(ScheduleServiceGrpc.getWatchPreparedMethod(), showsOnlyWhatTheCallerMaySee());
 
         put(BackupCutServiceGrpc.getHoldDeletionsMethod(), wholeBackup());
         put(BackupCutServiceGrpc.getTakeCutMethod(), wholeBackup());
