@@ -138,7 +138,7 @@ public final class HoldfastClient implements AutoCloseable {
         return new Streams(calls);
     }
 
-    /** Lists and cancels scheduled records. */
+    /** Lists and cancels scheduled records. Lists, commits and rolls back prepared records. */
     public ScheduleAdmin schedules() {
         return new ScheduleAdmin(calls);
     }
@@ -201,6 +201,19 @@ public final class HoldfastClient implements AutoCloseable {
         Producer producer = new Producer(settings, transactions, connections, routes, timer, callbacks, calls, check);
         producers.add(producer::isClosed, () -> producer.close(min(settings.deliveryTimeout(), CLOSE_PATIENCE)));
         return producer;
+    }
+
+    /**
+     * Creates a checker, which decides the records that producers of the group have {@linkplain Producer#prepare prepared} and left
+     * undecided. Run one in each process of the group. It gets the records of all topics to which this client may publish.
+     *
+     * @throws HoldfastException if no node accepts the checker
+     */
+    public PreparedChecker newPreparedChecker(String group, PreparedChecker.Handler handler) {
+        PreparedChecker checker = new PreparedChecker(group, handler, calls, callbacks);
+        checker.start();
+        consumers.add(checker::isClosed, checker::close);
+        return checker;
     }
 
     public Reader newReader(ReaderSettings settings) {

@@ -124,6 +124,20 @@ public final class Producer implements AutoCloseable {
         sendIn(transaction, record, callback);
     }
 
+    /**
+     * Stores a record that readers get only after {@link ScheduleAdmin#commit}. Wait for the result, commit your database, and then commit
+     * the record. If no decision comes, the cluster asks a {@link PreparedChecker} of the group. Otherwise like {@link #send(ProducerRecord)}.
+     *
+     * @param group the producers that share your database
+     * @param record without a delivery time. It gets a random message id if it has none. Use each id for only one database transaction
+     * @return if it fails, do not commit your database. A cluster below feature level 4 refuses the record
+     */
+    public CompletableFuture<PreparedRecord> prepare(String group, ProducerRecord record) {
+        PreparedSend prepared = new PreparedSend(group, record);
+        send(prepared.record(), prepared);
+        return prepared.result();
+    }
+
     private void sendIn(TransactionSends transaction, ProducerRecord record, SendCallback callback) {
         try {
             queue(record, callback, transaction);

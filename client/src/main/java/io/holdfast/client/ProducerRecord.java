@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,8 +94,37 @@ public record ProducerRecord(
         return new ProducerRecord(topic, partition, key, value, List.copyOf(changed), timestampMs);
     }
 
+    /** A listed record already has a group, which this one replaces. */
+    ProducerRecord preparedBy(String group) {
+        if (header(HeaderNames.DELIVER_AT_MS) != null) { // an older node would deliver the record at that time
+            throw HoldfastException.notApplied(
+                    ErrorReason.INVALID_REQUEST,
+                    "remove the header " + HeaderNames.DELIVER_AT_MS + ": a prepared record has no delivery time");
+        }
+        List<RecordHeader> others = headers.stream()
+                .filter(one -> !one.name().equals(HeaderNames.PREPARED_BY))
+                .toList();
+        ProducerRecord record = new ProducerRecord(topic, partition, key, value, others, timestampMs)
+                .with(HeaderNames.PREPARED_BY, group);
+        return header(HeaderNames.MESSAGE_ID) == null
+                ? record.withMessageId(UUID.randomUUID().toString())
+                : record;
+    }
+
+    /** Empty if the record has none. */
+    String messageId() {
+        RecordHeader header = header(HeaderNames.MESSAGE_ID);
+        byte[] id = header == null ? null : header.value();
+        return id == null ? "" : new String(id, UTF_8);
+    }
+
+    /** A node that knows no prepared records refuses them in a scheduled batch, because they have no delivery time. */
     boolean isScheduled() {
-        return header(HeaderNames.DELIVER_AT_MS) != null;
+        return header(HeaderNames.DELIVER_AT_MS) != null || isPrepared();
+    }
+
+    boolean isPrepared() {
+        return header(HeaderNames.PREPARED_BY) != null;
     }
 
     private @Nullable RecordHeader header(String name) {

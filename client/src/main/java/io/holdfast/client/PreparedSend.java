@@ -1,0 +1,40 @@
+package io.holdfast.client;
+
+import io.holdfast.record.HeaderNames;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the result of a send into that of {@link Producer#prepare}. */
+record PreparedSend(String group, ProducerRecord record, CompletableFuture<PreparedRecord> result)
+        implements SendCallback {
+    PreparedSend(String group, ProducerRecord plain) {
+        this(group, plain.preparedBy(group), new CompletableFuture<>());
+    }
+
+    @Override
+    public void onCompletion(@Nullable RecordPosition position, @Nullable HoldfastException failure) {
+        if (failure != null) {
+            result.completeExceptionally(explained(failure));
+        } else if (position == null || position.scheduleId().isEmpty()) {
+            result.completeExceptionally(new HoldfastException(
+                    ErrorReason.SCHEDULE_NOT_FOUND,
+                    WriteOutcome.UNKNOWN,
+                    "begin again with a new message id: an earlier attempt has stored '" + record.messageId()
+                            + "', and the partition no longer knows its schedule id"));
+        } else {
+            Instant time = Instant.ofEpochMilli(position.appendTimeMs());
+            result.complete(new PreparedRecord(position.scheduleId(), record.messageId(), group, time, record));
+        }
+    }
+
+    /** An older node asks for a delivery time. A user who followed that advice would publish the record without a decision. */
+    private static HoldfastException explained(HoldfastException refusal) {
+        return refusal.getMessage().contains("set the header " + HeaderNames.DELIVER_AT_MS)
+                ? new HoldfastException(
+                        refusal.reason(),
+                        refusal.outcome(),
+                        "upgrade the nodes, and raise the feature level: prepared records need level 4")
+                : refusal;
+    }
+}
