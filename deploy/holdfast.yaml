@@ -50,6 +50,8 @@ listen:
   nsq-port: 0
   # For the HTTP API of nsqd and of nsqlookupd, usually 4151. 0: off.
   nsq-http-port: 0
+  # For clients that speak the remoting protocol of RocketMQ, as name server and broker, usually 9876. 0: off.
+  rocketmq-port: 0
   # For serializers and other clients of Confluent's Schema Registry, usually 8081. 0: off.
   schema-port: 0
 
@@ -64,6 +66,8 @@ advertise:
   nats: ""
   # For NSQ clients that use a lookup. Empty: node.host and listen.nsq-port.
   nsq: ""
+  # For the routes that RocketMQ's clients get. Empty: node.host and listen.rocketmq-port.
+  rocketmq: ""
 
 kafka:
   # Create a topic that a Kafka client names and that does not exist.

@@ -59,6 +59,7 @@ public abstract class RunningCluster implements AutoCloseable {
     private static final int STOMP_PORT = 61613;
     private static final int OPENWIRE_PORT = 61616;
     private static final int NSQ_PORT = 4150;
+    private static final int ROCKETMQ_PORT = 9876;
 
     /** The setting with which nodes serve STOMP clients. */
     public static final String STOMP = "listen.stomp-port=" + STOMP_PORT;
@@ -69,6 +70,7 @@ public abstract class RunningCluster implements AutoCloseable {
     public static final String MQTT = "listen.mqtt-port=" + MQTT_PORT;
 
     public static final String OPENWIRE = "listen.openwire-port=" + OPENWIRE_PORT;
+    public static final String ROCKETMQ = "listen.rocketmq-port=" + ROCKETMQ_PORT;
     public static final String NSQ = "listen.nsq-port=" + NSQ_PORT;
     public static final String NSQ_HTTP = "listen.nsq-http-port=" + (NSQ_PORT + 1);
 
@@ -147,6 +149,10 @@ public abstract class RunningCluster implements AutoCloseable {
 
     public String nsqAddress(int nodeId) {
         return layout.node(nodeId).host() + ":" + NSQ_PORT;
+    }
+
+    public String rocketMqAddress(int nodeId) {
+        return layout.node(nodeId).host() + ":" + ROCKETMQ_PORT;
     }
 
     public String nsqHttpAddress(int nodeId) {

@@ -54,6 +54,7 @@ public final class TestCluster extends RunningCluster {
                         OPENWIRE,
                         NSQ,
                         NSQ_HTTP,
+                        ROCKETMQ,
                         SCHEMA,
                         "listen.rabbitmq-http-port=" + MANAGEMENT_PORT)
                 .map(setting -> setting.replace("=", ": "))

@@ -157,7 +157,8 @@ class DeployIT {
                                 RunningCluster.MQTT,
                                 RunningCluster.STOMP,
                                 RunningCluster.OPENWIRE,
-                                RunningCluster.NSQ));
+                                RunningCluster.NSQ,
+                                RunningCluster.ROCKETMQ));
                 HoldfastClient client = cluster.connect()) {
             client.topics().create("mirror", 1, 1);
             MirroredTopic source = client.mirrors().describe("mirror");

@@ -118,6 +118,8 @@ public final class ContainerEnvironment implements Environment {
                 "  openwire-port: "
                         + HostAndPort.fromString(openWireAddress(node)).getPort(),
                 "  nsq-port: " + HostAndPort.fromString(nsqAddress(node)).getPort(),
+                "  rocketmq-port: "
+                        + HostAndPort.fromString(rocketMqAddress(node)).getPort(),
                 "  schema-port: " + HostAndPort.fromString(schemaAddress(node)).getPort(),
                 "cluster:",
                 "  initial-nodes: '" + initialNodes + "'",

@@ -79,6 +79,10 @@ public interface Environment extends AutoCloseable {
         return afterAmqp(node, 4);
     }
 
+    default String rocketMqAddress(int node) {
+        return afterAmqp(node, 5);
+    }
+
     private String afterAmqp(int node, int ports) {
         HostAndPort amqp = HostAndPort.fromString(amqpAddress(node));
         return amqp.getHost() + ":" + (amqp.getPort() + ports);

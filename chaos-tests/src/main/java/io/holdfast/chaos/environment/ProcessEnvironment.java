@@ -129,6 +129,8 @@ public final class ProcessEnvironment implements Environment {
                 "" + HostAndPort.fromString(openWireAddress(id)).getPort(),
                 "HOLDFAST_LISTEN_NSQ_PORT",
                 "" + HostAndPort.fromString(nsqAddress(id)).getPort(),
+                "HOLDFAST_LISTEN_ROCKETMQ_PORT",
+                "" + HostAndPort.fromString(rocketMqAddress(id)).getPort(),
                 "HOLDFAST_LISTEN_SCHEMA_PORT",
                 "" + HostAndPort.fromString(schemaAddress(id)).getPort(),
                 "HOLDFAST_LISTEN_STOMP_PORT",

@@ -14,6 +14,7 @@ public enum LocalGateway {
     OPENWIRE(Setting.LISTEN_OPENWIRE_PORT, 61616, "ActiveMQ's clients"),
     NSQ(Setting.LISTEN_NSQ_PORT, 4150, "NSQ clients"),
     NSQ_HTTP(Setting.LISTEN_NSQ_HTTP_PORT, 4151, "NSQ's HTTP API and lookup"),
+    ROCKETMQ(Setting.LISTEN_ROCKETMQ_PORT, 9876, "RocketMQ's clients"),
     SCHEMA(Setting.LISTEN_SCHEMA_PORT, 8081, "Schema Registry clients");
 
     private static final int USUAL_API_PORT = 7400;

@@ -68,7 +68,7 @@ public final class RecordAttributes {
     }
 
     /** Other protocols can write any bytes. Those that are not UTF-8 appear in base64, which loses nothing. */
-    private static String text(ByteString bytes) {
+    public static String text(ByteString bytes) {
         return bytes.isValidUtf8() ? bytes.toStringUtf8() : Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 }

@@ -1,0 +1,52 @@
+package io.holdfast.protocols.rocketmq;
+
+import com.google.common.base.CharMatcher;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.record.DeclaredNames;
+import java.util.Optional;
+
+/** Translates the names of topics and groups. A name that RocketMQ forbids causes a {@link Refusal}. */
+final class RocketMqNames {
+    static final String CLUSTER = "DefaultCluster";
+    static final String RETRY = "%RETRY%";
+    static final String DLQ = "%DLQ%";
+    static final int TOPIC_CHARACTERS_MAX = 127;
+    static final int GROUP_CHARACTERS_MAX = 255;
+
+    private static final CharMatcher VALID = CharMatcher.inRange('a', 'z')
+            .or(CharMatcher.inRange('A', 'Z'))
+            .or(CharMatcher.anyOf("0123456789_-%|"))
+            .precomputed();
+
+    private RocketMqNames() {}
+
+    /** The name that a client's topic has in Holdfast. */
+    static String topic(String name) {
+        return stored("topic", name, isOfGroup(name) ? GROUP_CHARACTERS_MAX : TOPIC_CHARACTERS_MAX);
+    }
+
+    /** The same for a group of consumers or producers. */
+    static String group(String name) {
+        return stored("group", name, GROUP_CHARACTERS_MAX);
+    }
+
+    private static String stored(String kind, String name, int charactersMax) {
+        if (name.isEmpty() || name.length() > charactersMax || !VALID.matchesAllOf(name)) {
+            throw Refusal.invalid(
+                    "name a " + kind + " with 1 to " + charactersMax + " of the characters a-z A-Z 0-9 _ - % |");
+        }
+        return DeclaredNames.topic(DeclaredNames.ROOT, name);
+    }
+
+    /** Reverses {@link #topic}. Empty if no client of RocketMQ can name the topic. */
+    static Optional<String> shown(String stored) {
+        return Optional.of(DeclaredNames.queue(stored).name())
+                .filter(name -> VALID.matchesAllOf(name)
+                        && DeclaredNames.topic(DeclaredNames.ROOT, name).equals(stored));
+    }
+
+    /** Whether a client's topic has the retries or the dead letters of a group. */
+    static boolean isOfGroup(String topic) {
+        return topic.startsWith(RETRY) || topic.startsWith(DLQ);
+    }
+}

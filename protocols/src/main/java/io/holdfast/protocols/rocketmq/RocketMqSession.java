@@ -1,0 +1,187 @@
+package io.holdfast.protocols.rocketmq;
+
+import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
+import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.Logins;
+import io.holdfast.node.request.RequestContext;
+import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** One connection: its login, and its requests, which are answered in any order. On the event loop, unless a method says otherwise. */
+final class RocketMqSession implements CommandConnection.Protocol {
+    /** Clients send heartbeats and refresh their routes every 30 seconds. */
+    static final Duration IDLE_MAX = Duration.ofSeconds(120);
+
+    private static final String ACCESS_KEY = "AccessKey";
+    private static final int EARLY_LOGIN_BYTES_MAX = 32 << 10;
+
+    private final CommandConnection connection;
+    private final RocketMqGateway gateway;
+    private final byte[] storeHost;
+    private String accessKey = "";
+    private long heardNanos = System.nanoTime();
+
+    RocketMqSession(CommandConnection connection, RocketMqGateway gateway) {
+        this.connection = connection;
+        this.gateway = gateway;
+        String host = gateway.address.getHost();
+        byte[] address = new byte[Integer.BYTES];
+        if (InetAddresses.isInetAddress(host)) {
+            address = InetAddresses.forString(host).getAddress();
+        } else if (connection.socket().channel().localAddress() instanceof InetSocketAddress local) {
+            address = local.getAddress().getAddress();
+        }
+        storeHost = ByteBuffer.allocate(address.length + Integer.BYTES)
+                .put(address)
+                .putInt(gateway.address.getPort())
+                .array();
+    }
+
+    /** Any thread. */
+    CommandConnection connection() {
+        return connection;
+    }
+
+    /** Any thread. */
+    RequestContext context() {
+        return connection.context();
+    }
+
+    /** This node's IP address and port, as messages and their ids have them. Any thread. */
+    byte[] storeHost() {
+        return storeHost;
+    }
+
+    @Override
+    public void opened() {
+        connection.every(IDLE_MAX.dividedBy(12), () -> {
+            if (connection.excusesSilence()) {
+                heardNanos = System.nanoTime();
+            } else if (System.nanoTime() - heardNanos > IDLE_MAX.toNanos()) {
+                connection.close();
+            }
+        });
+    }
+
+    @Override
+    public int read(ByteBuf arrived) {
+        heardNanos = System.nanoTime();
+        if (arrived.readableBytes() < FrameCodec.PREFIX_BYTES) {
+            return 0;
+        }
+        try {
+            int size = FrameCodec.frameBytes(arrived);
+            if (arrived.readableBytes() < size) {
+                return logsInBeforeBody(arrived) ? 0 : size;
+            }
+            Frame frame = FrameCodec.decode(arrived.readSlice(size));
+            if (hasNewKey(frame)) {
+                logIn(frame, () -> handle(frame, size));
+            } else {
+                handle(frame, size);
+            }
+        } catch (Refusal e) {
+            fail(Frame.oneWay(0, Map.of(), ByteString.EMPTY), e);
+        }
+        return 0;
+    }
+
+    /** The first request can be large, and only a known client gets the memory for that. */
+    private boolean logsInBeforeBody(ByteBuf arrived) {
+        int size = FrameCodec.headBytes(arrived);
+        if (!connection.login().isRequired() || !accessKey.isEmpty() || size > EARLY_LOGIN_BYTES_MAX) {
+            return false;
+        }
+        if (arrived.readableBytes() >= size) {
+            Frame head = FrameCodec.decode(arrived.slice(arrived.readerIndex(), size));
+            if (!hasNewKey(head)) {
+                return false;
+            }
+            logIn(head, () -> {});
+        }
+        return true;
+    }
+
+    private boolean hasNewKey(Frame request) {
+        return connection.login().isRequired()
+                && !request.text(ACCESS_KEY, accessKey).equals(accessKey);
+    }
+
+    /** The signature cannot be checked, because the cluster stores only hashes. So the access key is the secret. */
+    private void logIn(Frame request, Runnable then) {
+        accessKey = request.text(ACCESS_KEY);
+        connection.logIn(Logins.authorization(null, accessKey), refusal -> {
+            if (refusal == null) {
+                then.run();
+            } else {
+                fail(request, refusal);
+            }
+        });
+    }
+
+    private void handle(Frame request, int bytes) {
+        if (request.isResponse()) { // some clients answer one-way requests
+            return;
+        }
+        CompletableFuture<Response> response = FutureFailures.caught(() -> {
+            connection.login().check();
+            return gateway.requests.handle(this, request);
+        });
+        connection.holdUntil(
+                response.exceptionally(RocketMqError::response).thenAccept(result -> answer(request, result)), bytes);
+    }
+
+    private void answer(Frame request, Response response) {
+        if (!request.isOneWay() && response.code() != Response.SENT.code()) {
+            connection
+                    .output()
+                    .answer(FrameCodec.encode(request.answer(response)).toByteArray());
+        }
+    }
+
+    /** Answers with messages, within the memory for responses: see {@link CommandConnection#deliverResult}. A handler returns the result. */
+    CompletableFuture<Response> deliver(Frame request, Function<RequestContext, CompletableFuture<Response>> calls) {
+        return connection
+                .deliverResult(
+                        calls,
+                        response -> response.body().size(),
+                        response -> connection.output().delivery(FrameCodec.encode(request.answer(response))))
+                .thenApply(ok -> Response.SENT);
+    }
+
+    /** Sends a one-way request without a body, unless the client has stopped reading. Any thread. */
+    void tell(int code, Map<String, String> fields) {
+        if (!connection.output().hasManyAnswers()) {
+            connection
+                    .output()
+                    .answer(FrameCodec.encode(Frame.oneWay(code, fields, ByteString.EMPTY))
+                            .toByteArray());
+        }
+    }
+
+    private void fail(Frame request, Refusal why) {
+        gateway.metrics.errors().inc();
+        connection
+                .output()
+                .answer(FrameCodec.encode(request.answer(RocketMqError.response(why)))
+                        .toByteArray());
+        connection.close();
+    }
+
+    @Override
+    public void loginTimedOut() {
+        gateway.metrics.errors().inc();
+        connection.close();
+    }
+
+    @Override
+    public void closed() {}
+}
