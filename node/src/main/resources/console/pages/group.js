@@ -38,7 +38,7 @@ export default function open(page) {
     : table('Partitions', partitionColumns, state.partitions, (one) => `${one.partition.topic}/${one.partition.partition}`)}
     <h2>Members</h2>
     ${state.members.length === 0 ? empty('No members.', html`<p>The group keeps its position until its consumers are back.</p>`)
-    : table('Members', [...memberColumns, { head: 'Connection', cell: connection }], state.members, (one) => one.memberId)}`));
+    : table('Members', [...memberColumns, { head: 'Connection', cell: connection }], state.members, (one) => `${one.memberId} ${one.address}`)}`));
 }
 
 function figures(partitions) {
@@ -68,12 +68,16 @@ const partitionColumns = [
 ];
 
 const memberColumns = [
-  { head: 'Member', cell: (one) => html`${one.memberId} ${one.away ? badge('away', 'warn') : nothing}` },
+  { head: 'Member', cell: (one) => html`${one.memberId} ${one.away ? badge('away', 'warn') : nothing}${one.broadcast ? badge('broadcast') : nothing}` },
   { head: 'Instance', cell: (one) => one.instanceId || '–' },
   { head: 'Rack', cell: (one) => one.rack || '–' },
   { head: 'Partitions', number: true, cell: (one) => count(one.owned) },
-  { head: 'Subscribes to', cell: (one) => one.topics.join(', ') },
+  { head: 'Subscribes to', cell: (one) => one.topics.map((topic) => withFilter(topic, one.filters?.[topic])).join(', ') },
 ];
+
+function withFilter(topic, filter) {
+  return typeof filter === 'string' && filter !== '*' ? `${topic} (${filter})` : topic;
+}
 
 function seek(name, partitions, done) {
   const topics = [...new Set(partitions.map((one) => one.partition.topic))];

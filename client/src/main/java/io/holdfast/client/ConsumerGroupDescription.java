@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The members of a consumer group, and the owner and offsets of each partition. */
@@ -15,8 +16,25 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
      * @param topics that it subscribes to
      * @param owned number of partitions that it owns
      * @param away it left for a short time, and its partitions are kept for it
+     * @param filters by topic. Empty unless each member chooses its own partitions, as those of RocketMQ do
+     * @param address host and port of such a member; empty for others
+     * @param broadcast it reads all partitions, and keeps its offsets itself
      */
-    public record Member(String id, String instance, String rack, List<String> topics, int owned, boolean away) {}
+    public record Member(
+            String id,
+            String instance,
+            String rack,
+            List<String> topics,
+            int owned,
+            boolean away,
+            Map<String, String> filters,
+            String address,
+            boolean broadcast) {
+        /** A member whose partitions are assigned to it. */
+        public Member(String id, String instance, String rack, List<String> topics, int owned, boolean away) {
+            this(id, instance, rack, topics, owned, away, Map.of(), "", false);
+        }
+    }
 
     /**
      * One partition.

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -143,15 +144,22 @@ public final class ConsumerGroupCommand extends CommandGroup {
         return partition.nextMember().isEmpty() ? owner : owner + " -> " + partition.nextMember();
     }
 
+    private static String withFilter(String topic, ConsumerGroupDescription.Member member) {
+        String filter = member.filters().getOrDefault(topic, "*");
+        return filter.equals("*") ? topic : topic + " (" + filter + ")";
+    }
+
     private static void print(List<ConsumerGroupDescription.Member> members) {
         Table table = new Table("MEMBER", "INSTANCE", "RACK", "PARTITIONS", "SUBSCRIBES TO");
         for (ConsumerGroupDescription.Member member : members) {
             table.row(
-                    member.id() + (member.away() ? " (away)" : ""),
+                    member.id() + (member.away() ? " (away)" : "") + (member.broadcast() ? " (broadcast)" : ""),
                     member.instance(),
                     member.rack(),
                     member.owned(),
-                    String.join(" ", member.topics()));
+                    member.topics().stream()
+                            .map(topic -> withFilter(topic, member))
+                            .collect(Collectors.joining(" ")));
         }
         table.print();
     }

@@ -26,8 +26,9 @@ final class ClientExamination {
         this.findings = findings;
     }
 
-    /** Names the slowest member in a topic in which a backlog of the group has stalled. */
+    /** Names members that conflict, and the slowest member in a topic in which a backlog of the group has stalled. */
     static void members(ConsumerGroupDescription group, List<GroupBacklogs.Backlog> backlogs, Findings findings) {
+        SubscriptionExamination.run(group.group().name(), group.members(), findings);
         backlogs.stream()
                 .filter(one -> one.stalledFor().compareTo(STALLED) >= 0)
                 .flatMap(backlog -> group.partitions().stream()

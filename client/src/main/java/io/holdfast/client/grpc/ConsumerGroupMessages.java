@@ -68,7 +68,10 @@ public final class ConsumerGroupMessages {
                 member.getRack(),
                 member.getTopicsList(),
                 member.getOwned(),
-                member.getAway());
+                member.getAway(),
+                member.getFiltersMap(),
+                member.getAddress(),
+                member.getBroadcast());
     }
 
     private static ConsumerGroupDescription.Partition fromProto(ConsumerGroupPartition partition) {

@@ -11,12 +11,14 @@ import io.holdfast.internal.v1.ConsumerGroupCreate;
 import io.holdfast.internal.v1.ConsumerGroupDelete;
 import io.holdfast.internal.v1.ConsumerGroupInterest;
 import io.holdfast.internal.v1.ConsumerGroupLeave;
+import io.holdfast.internal.v1.ConsumerGroupLocks;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupResult;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
+import io.holdfast.internal.v1.PartitionLock;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.HeartbeatRequest;
@@ -24,11 +26,13 @@ import io.holdfast.v1.HeartbeatResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +54,7 @@ public final class ConsumerGroupCoordinator {
     private final int groupsMax;
     private final HeartbeatWaiters waiters = new HeartbeatWaiters();
     private final Rates<GroupPartition> rates = new Rates<>();
+    private final LockExpiry lockExpiry = new LockExpiry();
     private final ConsumerGroupViews views;
     private final LongAdder expelled = new LongAdder();
     private final Activity activity = new Activity();
@@ -220,6 +225,43 @@ public final class ConsumerGroupCoordinator {
                 .thenAccept(result -> check(group, result));
     }
 
+    /** Commits for members that only a gateway knows, and that repeat their offsets. Writes only those that have changed. */
+    public CompletableFuture<Void> commitChanged(String group, List<OffsetRow> offsets) {
+        return commands.change(table -> {
+                    ConsumerGroupState state = table.state(group);
+                    ConsumerGroupSeek.Builder seek = ConsumerGroupSeek.newBuilder();
+                    for (OffsetRow row : offsets) {
+                        Ownership known = state == null
+                                ? null
+                                : state.partition(new PartitionName(row.getTopicId(), row.getPartition()));
+                        if (known == null || !Objects.equals(known.committed(), row.getOffset())) {
+                            seek.addOffsets(row);
+                        }
+                    }
+                    return seek.getOffsetsCount() == 0
+                            ? null
+                            : GroupCommands.operation(group).setSeek(seek).build();
+                })
+                .thenAccept(result -> {
+                    check(group, result);
+                    committedOutside(group, offsets);
+                });
+    }
+
+    /** Completes with the locks that were granted. Needs feature level 4. */
+    public CompletableFuture<List<PartitionLock>> changeLocks(String group, ConsumerGroupLocks locks) {
+        return commands.change(
+                        table -> GroupCommands.operation(group).setLocks(locks).build())
+                .thenApply(result -> {
+                    check(group, result);
+                    Set<Integer> refused = Set.copyOf(result.getRefusedList());
+                    return IntStream.range(0, locks.getTakenCount())
+                            .filter(i -> !refused.contains(i))
+                            .mapToObj(locks::getTaken)
+                            .toList();
+                });
+    }
+
     // ---- requests of operators
 
     /** @return false if the group already exists */
@@ -354,12 +396,12 @@ public final class ConsumerGroupCoordinator {
         return expelled.sum();
     }
 
-    /** Whether {@link #tick} is needed, which is the case while a group has members. */
+    /** Whether {@link #tick} is needed, which is the case while a group has members or locks. */
     public boolean isActive() {
         return activity.isActive();
     }
 
-    /** Removes failed members and detects new topics. Call it several times per second while {@link #isActive}. */
+    /** Removes failed members and expired locks, and detects new topics. Call it several times per second while {@link #isActive}. */
     public void tick() {
         long changes = activity.changes();
         if (!shard.leads()) {
@@ -389,7 +431,9 @@ public final class ConsumerGroupCoordinator {
         // The end of a transaction can grant a partition, and is no command of this coordinator.
         shard.ask(waiters::groupsWithNews).forEach(waiters::wake);
         groups.forEach(rebalancer::update);
-        if (groups.isEmpty()) {
+        long nowMs = sessions.nowMs();
+        shard.ask(table -> lockExpiry.expired(table, nowMs)).forEach(operation -> commands.change(table -> operation));
+        if (groups.isEmpty() && !lockExpiry.hasLocks()) {
             activity.calm(changes);
         }
     }

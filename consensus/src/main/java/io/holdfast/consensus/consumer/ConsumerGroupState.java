@@ -6,6 +6,7 @@ import io.holdfast.internal.v1.ConsumerGroupCreate;
 import io.holdfast.internal.v1.ConsumerGroupInterest;
 import io.holdfast.internal.v1.ConsumerGroupJoin;
 import io.holdfast.internal.v1.ConsumerGroupLeave;
+import io.holdfast.internal.v1.ConsumerGroupLocks;
 import io.holdfast.internal.v1.ConsumerGroupReport;
 import io.holdfast.internal.v1.ConsumerGroupResult;
 import io.holdfast.internal.v1.ConsumerGroupRow;
@@ -55,6 +56,8 @@ final class ConsumerGroupState {
     /** The topics that keep records for members which only a gateway knows. */
     private final Set<Long> interest = new TreeSet<>();
 
+    private final PartitionLocks locks = new PartitionLocks();
+
     private long version;
     private long epoch;
     private long targetEpoch;
@@ -82,6 +85,7 @@ final class ConsumerGroupState {
             state.partitions.put(one.name(), one);
         });
         state.interest.addAll(row.getInterestTopicIdsList());
+        row.getLocksList().forEach(state.locks::put);
         state.version = row.getVersion();
         state.epoch = row.getEpoch();
         state.targetEpoch = row.getTargetEpoch();
@@ -100,6 +104,7 @@ final class ConsumerGroupState {
                 .addAllMembers(members.values().stream().map(GroupMember::row).toList())
                 .addAllTopics(topics.values())
                 .addAllInterestTopicIds(interest)
+                .addAllLocks(locks.all())
                 .addAllPartitions(
                         partitions.values().stream().map(Ownership::row).toList())
                 .build();
@@ -137,6 +142,10 @@ final class ConsumerGroupState {
 
     Set<Long> interest() {
         return Collections.unmodifiableSet(interest);
+    }
+
+    PartitionLocks locks() {
+        return locks;
     }
 
     Collection<Ownership> partitions() {
@@ -292,6 +301,11 @@ final class ConsumerGroupState {
         version++;
         change.getRemovedTopicIdsList().forEach(interest::remove);
         interest.addAll(change.getAddedTopicIdsList());
+    }
+
+    void changeLocks(ConsumerGroupLocks change, ConsumerGroupResult.Builder result) {
+        version++;
+        locks.apply(change, version, result);
     }
 
     void assign(ConsumerGroupAssign assign) {

@@ -89,6 +89,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
             }
             case TOPICS -> state.topics(operation.getTopics());
             case INTEREST -> state.changeInterest(operation.getInterest());
+            case LOCKS -> state.changeLocks(operation.getLocks(), result);
             case ASSIGN -> state.assign(operation.getAssign());
             case COMMIT -> {
                 ConsumerGroupCommit commit = operation.getCommit();

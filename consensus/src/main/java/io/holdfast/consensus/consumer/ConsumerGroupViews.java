@@ -137,7 +137,8 @@ public final class ConsumerGroupViews {
             if (state == null) {
                 throw notFound(group);
             }
-            DescribeInShardResponse.Builder known = DescribeInShardResponse.newBuilder();
+            DescribeInShardResponse.Builder known = DescribeInShardResponse.newBuilder()
+                    .setHasLocks(!state.locks().all().isEmpty());
             known.getDescriptionBuilder().setGroup(api(state));
             state.members().forEach(member -> known.getDescriptionBuilder().addMembers(api(state, member)));
             for (Ownership partition : state.partitions()) {

@@ -5,6 +5,7 @@ import io.holdfast.internal.v1.ConsumerGroupJoin;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
+import io.holdfast.internal.v1.PartitionLock;
 import io.holdfast.internal.v1.StagedOffset;
 import io.holdfast.internal.v1.SubscribedTopic;
 import java.util.HashMap;
@@ -48,6 +49,9 @@ final class GroupSizes {
         for (GroupMember member : group.members()) {
             bytes += of(member);
         }
+        for (PartitionLock lock : group.locks().all()) {
+            bytes += of(lock);
+        }
         for (Ownership partition : group.partitions()) {
             bytes += PARTITION_BYTES + of(partition.metadata());
             for (StagedOffset staged : partition.staged()) {
@@ -55,6 +59,10 @@ final class GroupSizes {
             }
         }
         return bytes;
+    }
+
+    private static long of(PartitionLock lock) {
+        return PARTITION_BYTES + of(lock.getTopic()) + of(lock.getHolder());
     }
 
     private static long of(GroupMember member) {
@@ -83,6 +91,11 @@ final class GroupSizes {
             case COMMIT -> growth(group, operation.getCommit());
             case SEEK -> growth(group, operation.getSeek().getOffsetsList());
             case STAGE -> growth(group, operation.getStage().getOffsetsList());
+            case LOCKS ->
+                operation.getLocks().getTakenList().stream()
+                        .filter(group.locks()::isFree)
+                        .mapToLong(GroupSizes::of)
+                        .sum();
             default -> 0;
         };
     }

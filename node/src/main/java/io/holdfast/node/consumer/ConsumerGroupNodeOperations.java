@@ -11,6 +11,8 @@ import io.holdfast.internal.v1.MeasureLagRequest;
 import io.holdfast.internal.v1.MeasureLagResponse;
 import io.holdfast.internal.v1.SeekInShardRequest;
 import io.holdfast.internal.v1.SeekInShardResponse;
+import io.holdfast.internal.v1.UpdateInShardRequest;
+import io.holdfast.internal.v1.UpdateInShardResponse;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,7 @@ final class ConsumerGroupNodeOperations {
                 .unary(ConsumerGroupNodeServiceGrpc.getListShardMethod(), this::listShard)
                 .unary(ConsumerGroupNodeServiceGrpc.getDescribeInShardMethod(), this::describeInShard)
                 .unary(ConsumerGroupNodeServiceGrpc.getSeekInShardMethod(), this::seekInShard)
+                .unary(ConsumerGroupNodeServiceGrpc.getUpdateInShardMethod(), this::updateInShard)
                 .unary(ConsumerGroupNodeServiceGrpc.getListPositionsMethod(), this::listPositions)
                 .unary(ConsumerGroupNodeServiceGrpc.getMeasureLagMethod(), this::measureLag)
                 .build();
@@ -47,6 +50,11 @@ final class ConsumerGroupNodeOperations {
 
     private CompletableFuture<SeekInShardResponse> seekInShard(RequestContext context, SeekInShardRequest request) {
         return local.seek(shards.of(request.getName()), request);
+    }
+
+    private CompletableFuture<UpdateInShardResponse> updateInShard(
+            RequestContext context, UpdateInShardRequest request) {
+        return shards.forMember(context, request.getName()).thenCompose(shard -> local.update(shard, request));
     }
 
     private CompletableFuture<ListPositionsResponse> listPositions(

@@ -20,6 +20,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
     private final ConsumerGroupProgress progress;
     private final PendingWork<GroupId> trims;
     private final CoordinatedGroups coordinated;
+    private final ShardLeaders leaders;
 
     public ConsumerGroupServices(NodeContext node, TransactionGate transactions) {
         GroupAccess access = new GroupAccess(node);
@@ -27,7 +28,7 @@ public final class ConsumerGroupServices implements AutoCloseable {
         OutsideMembers outside = new OutsideMembers();
         LocalShards local = new LocalShards(state, outside);
         GroupShards shards = new GroupShards(state, node.metadata());
-        ShardLeaders leaders = new ShardLeaders(shards, local, node.forwarder());
+        leaders = new ShardLeaders(shards, local, node.forwarder());
         progress = new ConsumerGroupProgress(node, shards, leaders);
         trims = local.trims();
         offsets = new GroupOffsets(state, shards, local, leaders, access, transactions);
@@ -69,6 +70,11 @@ public final class ConsumerGroupServices implements AutoCloseable {
     /** For gateways whose clients have to find the coordinator of a group themselves. */
     public CoordinatedGroups coordinated() {
         return coordinated;
+    }
+
+    /** For a gateway whose clients send their requests to any node. */
+    public ForwardedGroups forwarded(NodeContext node, String protocol) {
+        return new ForwardedGroups(node, protocol, leaders, offsets, coordinated);
     }
 
     private static Stream<ReplicaConsumerGroups> led(ClusterState state) {

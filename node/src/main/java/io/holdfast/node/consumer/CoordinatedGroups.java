@@ -67,8 +67,9 @@ public final class CoordinatedGroups {
     }
 
     /** @param members whether a group has members that only the gateway knows. Must not block */
-    public void setOutsideMembers(GatewayMembers members, Supplier<CompletableFuture<?>> storeSubscriptions) {
-        outside.areKnownTo(members, storeSubscriptions);
+    public void setOutsideMembers(
+            String protocol, GatewayMembers members, Supplier<CompletableFuture<?>> storeSubscriptions) {
+        outside.areKnownTo(protocol, members, storeSubscriptions);
     }
 
     /** The groups of all shards that this node leads. */
@@ -97,9 +98,9 @@ public final class CoordinatedGroups {
         }
     }
 
-    /** The ids of a group's members, without those that only the gateway knows; none if this node does not coordinate the group. */
-    public Set<String> members(String group) {
-        return askHere(group, views -> views.members(group), Set.of());
+    /** The ids of a group's members, without those of the gateway for this protocol; none if this node does not coordinate the group. */
+    public Set<String> members(String protocol, String group) {
+        return askHere(group, views -> outside.excluding(protocol, group, views), Set.of());
     }
 
     /** Whether a group is stored; false if this node does not coordinate it. */

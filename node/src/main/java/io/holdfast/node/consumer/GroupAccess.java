@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import com.google.common.collect.Maps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.internal.v1.TopicRow;
@@ -18,6 +19,7 @@ import io.holdfast.v1.TopicConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -97,8 +99,11 @@ public final class GroupAccess {
                 .clearPartitions();
         for (ConsumerGroupMember member : whole.getMembersList()) {
             if (maySeeMember(context, member.getTopicsList())) {
-                shown.addMembers(
-                        member.toBuilder().clearTopics().addAllTopics(visibleTopics(context, member.getTopicsList())));
+                shown.addMembers(member.toBuilder()
+                        .clearTopics()
+                        .addAllTopics(visibleTopics(context, member.getTopicsList()))
+                        .clearFilters()
+                        .putAllFilters(Maps.filterKeys(member.getFiltersMap(), topic -> maySeeTopic(context, topic))));
             }
         }
         whole.getPartitionsList().stream()
@@ -146,8 +151,24 @@ public final class GroupAccess {
         }
     }
 
+    /**
+     * For a request that adds or removes a member of a gateway.
+     *
+     * @param present the subscriptions of the group's members. The oldest one that reads a topic decides
+     * @throws Refusal if the members belong to other users
+     */
+    public void checkAmong(RequestContext context, String call, Supplier<List<GatewaySubscription>> present) {
+        if (access.isEnforced()) {
+            present.get().stream()
+                    .map(GatewaySubscription::readTopics)
+                    .filter(topics -> !topics.isEmpty())
+                    .findFirst()
+                    .ifPresent(topics -> checkSeesMember(context, call, topics));
+        }
+    }
+
     /** @throws Refusal unless the caller {@link #maySeeMember may see} a member with these topics */
-    public void checkSeesMember(RequestContext context, String call, Collection<String> topics) {
+    private void checkSeesMember(RequestContext context, String call, Collection<String> topics) {
         if (!maySeeMember(context, topics)) {
             access.checkFound(context, call, topics.iterator().next(), "the topics of the group's members");
         }

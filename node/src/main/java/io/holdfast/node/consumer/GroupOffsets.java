@@ -1,6 +1,5 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -10,6 +9,7 @@ import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
@@ -228,9 +228,8 @@ public final class GroupOffsets {
                 .build();
     }
 
-    private static boolean isNotFound(Throwable failure) {
-        return FutureFailures.of(failure) instanceof Refusal refusal
-                && refusal.reason() == ErrorReason.ERROR_REASON_GROUP_NOT_FOUND;
+    static boolean isNotFound(Throwable failure) {
+        return Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_GROUP_NOT_FOUND;
     }
 
     /** The committed and staged offsets of a group; none if it does not exist. */

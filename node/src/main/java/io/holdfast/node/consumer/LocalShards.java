@@ -14,14 +14,19 @@ import io.holdfast.internal.v1.ListShardRequest;
 import io.holdfast.internal.v1.ListShardResponse;
 import io.holdfast.internal.v1.MeasureLagRequest;
 import io.holdfast.internal.v1.MeasureLagResponse;
+import io.holdfast.internal.v1.PartitionLock;
 import io.holdfast.internal.v1.SeekInShardRequest;
 import io.holdfast.internal.v1.SeekInShardResponse;
+import io.holdfast.internal.v1.UpdateInShardRequest;
+import io.holdfast.internal.v1.UpdateInShardResponse;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.task.PendingWork;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.log.LogSlice;
+import io.holdfast.v1.ConsumerGroupConfig;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -106,6 +111,27 @@ final class LocalShards {
                     return coordinator.seek(request.getName(), request.getSeek());
                 })
                 .thenApply(ok -> SeekInShardResponse.getDefaultInstance());
+    }
+
+    CompletableFuture<UpdateInShardResponse> update(GroupId shard, UpdateInShardRequest request) {
+        String group = request.getName();
+        return onLeader(shard, coordinator -> {
+            if (!outside.excluding(request.getProtocol(), group, coordinator.views())
+                    .isEmpty()) {
+                throw OutsideMembers.excluded(group);
+            }
+            CompletableFuture<Boolean> created = coordinator.views().exists(group)
+                    ? CompletableFuture.completedFuture(false)
+                    : coordinator.create(
+                            group, ConsumerGroupRequests.complete(ConsumerGroupConfig.getDefaultInstance()));
+            return created.thenCompose(ok -> coordinator.commitChanged(group, request.getOffsetsList()))
+                    .thenCompose(ok -> request.hasLocks()
+                            ? coordinator.changeLocks(group, request.getLocks())
+                            : CompletableFuture.completedFuture(List.<PartitionLock>of()))
+                    .thenApply(granted -> UpdateInShardResponse.newBuilder()
+                            .addAllGranted(granted)
+                            .build());
+        });
     }
 
     /** Neither activates the shard nor prevents its hibernation, unless a subscription must be stored first. */

@@ -14,6 +14,7 @@ import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicPartition;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,27 +22,32 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Groups whose members a gateway keeps in memory, because they assign partitions among themselves. Nobody else can join such a group, or change
  * its offsets, until these members have left. Asked on the node that coordinates the group. Any thread.
  */
 final class OutsideMembers {
-    private volatile @Nullable GatewayMembers gateway;
-    private volatile Supplier<CompletableFuture<?>> storeSubscriptions = () -> CompletableFuture.completedFuture(null);
+    /** By the name of the protocol, as a refusal shows it. */
+    private final Map<String, GatewayMembers> gateways = new ConcurrentHashMap<>();
 
-    void areKnownTo(GatewayMembers members, Supplier<CompletableFuture<?>> storeSubscriptions) {
-        gateway = members;
-        this.storeSubscriptions = storeSubscriptions;
+    private final List<Supplier<CompletableFuture<?>>> subscriptionStores = new CopyOnWriteArrayList<>();
+
+    void areKnownTo(String protocol, GatewayMembers members, Supplier<CompletableFuture<?>> storeSubscriptions) {
+        gateways.put(protocol, members);
+        subscriptionStores.add(storeSubscriptions);
     }
 
     /** Topics can be created, or begin to keep records for groups, after a member has joined. */
     CompletableFuture<?> storeSubscriptions() {
-        return storeSubscriptions.get();
+        return CompletableFuture.allOf(
+                subscriptionStores.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new));
     }
 
     boolean read(String group, String topic) {
@@ -50,56 +56,73 @@ final class OutsideMembers {
     }
 
     boolean areIn(String group) {
-        GatewayMembers known = gateway;
-        return known != null && known.hasMembers(group);
+        return gateways.values().stream().anyMatch(gateway -> gateway.hasMembers(group));
     }
 
     /** @throws Refusal if the group has such members */
     void check(String group) {
-        if (areIn(group)) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
-                    "stop the members of consumer group '" + group
-                            + "' first: they use Kafka's classic protocol, which excludes others");
-        }
+        gateways.forEach((protocol, gateway) -> {
+            if (gateway.hasMembers(group)) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
+                        "stop the members of consumer group '" + group + "' first: they use " + protocol
+                                + ", which excludes others");
+            }
+        });
+    }
+
+    /** The ids of the members that exclude those of a protocol: the stored ones, and those of other gateways. */
+    Set<String> excluding(String protocol, String group, ConsumerGroupViews stored) {
+        Set<String> ids = new HashSet<>(stored.members(group));
+        gateways.forEach((other, gateway) -> {
+            if (!other.equals(protocol)) {
+                gateway.members(group).keySet().forEach(member -> ids.add(member.getMemberId()));
+            }
+        });
+        return ids;
+    }
+
+    static Refusal excluded(String group) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_GROUP_NOT_EMPTY,
+                "choose another consumer group: '" + group + "' has members of another protocol");
     }
 
     private Map<ConsumerGroupMember, List<TopicPartition>> members(String group) {
-        GatewayMembers known = gateway;
-        return known == null ? Map.of() : known.members(group);
+        Map<ConsumerGroupMember, List<TopicPartition>> all = new LinkedHashMap<>();
+        gateways.values().forEach(gateway -> all.putAll(gateway.members(group)));
+        return all;
+    }
+
+    private Stream<String> groups() {
+        return gateways.values().stream()
+                .flatMap(gateway -> gateway.groups().stream())
+                .distinct();
     }
 
     /** The groups of a shard with these members. A group is stored only from its first commit on. */
     Collection<ConsumerGroup> list(ConsumerGroupViews stored, Predicate<String> isInShard) {
         Map<String, ConsumerGroup> all = new LinkedHashMap<>();
         stored.list().forEach(group -> all.put(group.getName(), group));
-        GatewayMembers known = gateway;
-        if (known != null) {
-            known.groups().stream()
-                    .filter(isInShard)
-                    .forEach(name -> all.put(
-                            name,
-                            with(
-                                    all.getOrDefault(name, unstored(name)),
-                                    members(name).keySet())));
-        }
+        groups().filter(isInShard)
+                .forEach(name -> all.put(
+                        name,
+                        with(
+                                all.getOrDefault(name, unstored(name)),
+                                members(name).keySet())));
         return all.values();
     }
 
     /** The topics that these members read, by group. */
     Map<String, Set<Long>> topicIds(Predicate<String> isInShard, MetadataImage image) {
-        GatewayMembers known = gateway;
-        return known == null
-                ? Map.of()
-                : known.groups().stream()
-                        .filter(isInShard)
-                        .collect(Collectors.toMap(
-                                group -> group,
-                                group -> topicIdsOf(members(group).keySet(), image)));
+        return groups().filter(isInShard)
+                .collect(Collectors.toMap(
+                        group -> group, group -> topicIdsOf(members(group).keySet(), image)));
     }
 
     private static Set<Long> topicIdsOf(Set<ConsumerGroupMember> members, MetadataImage image) {
         return members.stream()
+                .filter(member -> !member.getBroadcast())
                 .flatMap(member -> member.getTopicsList().stream())
                 .map(image.topics()::get)
                 .filter(Objects::nonNull)

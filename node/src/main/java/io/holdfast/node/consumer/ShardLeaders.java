@@ -11,6 +11,8 @@ import io.holdfast.internal.v1.ListShardRequest;
 import io.holdfast.internal.v1.ListShardResponse;
 import io.holdfast.internal.v1.SeekInShardRequest;
 import io.holdfast.internal.v1.SeekInShardResponse;
+import io.holdfast.internal.v1.UpdateInShardRequest;
+import io.holdfast.internal.v1.UpdateInShardResponse;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +72,15 @@ final class ShardLeaders {
                 shard,
                 () -> local.describe(context, shard, request),
                 node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).describeInShard(request));
+    }
+
+    CompletableFuture<UpdateInShardResponse> update(RequestContext context, UpdateInShardRequest request) {
+        return shards.forMember(context, request.getName())
+                .thenCompose(shard -> forwarder.run(
+                        context,
+                        shard,
+                        () -> local.update(shard, request),
+                        node -> ConsumerGroupNodeServiceGrpc.newFutureStub(node).updateInShard(request)));
     }
 
     CompletableFuture<SeekInShardResponse> seek(RequestContext context, String name, ConsumerGroupSeek seek) {

@@ -149,6 +149,12 @@ public record RequestContext(
         return new RequestContext(origin, callerDeadlineNanos, cancelled, needs, acceptsAnyReplica, allowance);
     }
 
+    /** The same request with the permissions of another caller. */
+    public RequestContext as(Caller other) {
+        Origin changed = new Origin(other, from(), isForwarded(), isCounted(), connection(), client());
+        return new RequestContext(changed, callerDeadlineNanos, cancelled, audited, acceptsAnyReplica, allowance);
+    }
+
     public RequestContext withAllowance(ReadAllowance other) {
         return new RequestContext(origin, callerDeadlineNanos, cancelled, audited, acceptsAnyReplica, other);
     }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * with NOT_LEADER on another node. Any thread.
  */
 public final class GatewayGroups {
+    private static final String PROTOCOL = "Kafka's classic protocol";
     private static final int TOPICS_MAX = 10_000;
 
     private final AccessControl control;
@@ -87,6 +88,7 @@ public final class GatewayGroups {
     public void setOutsideMembers(Members members, Supplier<List<Interest>> subscriptions) {
         services.coordinated()
                 .setOutsideMembers(
+                        PROTOCOL,
                         members,
                         () -> GrpcFutures.all(subscriptions.get().stream()
                                 .map(Interest::store)
@@ -108,7 +110,7 @@ public final class GatewayGroups {
 
     /** The ids of the members that exclude those of the gateway; none if this node does not coordinate the group. Not for responses. */
     public Set<String> storedMembers(String group) {
-        return services.coordinated().members(group);
+        return services.coordinated().members(PROTOCOL, group);
     }
 
     /** Whether a group is stored; false if this node does not coordinate it. Not for responses. */
@@ -140,13 +142,12 @@ public final class GatewayGroups {
      * @throws Refusal if the members belong to other users
      */
     public void admitAmong(RequestContext context, MethodDescriptor<?, ?> call, Supplier<List<Interest>> present) {
-        if (control.isEnforced()) {
-            present.get().stream()
-                    .map(member -> member.subscription.readTopics())
-                    .filter(topics -> !topics.isEmpty())
-                    .findFirst()
-                    .ifPresent(topics -> access().checkSeesMember(context, call.getBareMethodName(), topics));
-        }
+        access().checkAmong(
+                        context,
+                        call.getBareMethodName(),
+                        () -> present.get().stream()
+                                .map(member -> member.subscription)
+                                .toList());
     }
 
     // ---- stored members
