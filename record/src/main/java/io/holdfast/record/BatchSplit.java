@@ -35,12 +35,14 @@ public final class BatchSplit {
      *
      * @param partBytesMax limit of each part before compression, unless it has a single record
      * @param bytesMax limit of all parts together after compression
+     * @param mayBePrepared see {@link RecordBatch#verifyRecords(int, boolean)}
      * @throws BatchTooLargeException if the batch or its parts are too large, or one record has too many headers
      */
-    public static BatchSplit of(RecordBatch batch, int partBytesMax, int bytesMax) throws InvalidBatchException {
+    public static BatchSplit of(RecordBatch batch, int partBytesMax, int bytesMax, boolean mayBePrepared)
+            throws InvalidBatchException {
         BatchSplit split = new BatchSplit(batch, partBytesMax, bytesMax);
         try (PlainRecords plain = batch.plain(PLAIN_BYTES_MAX - RecordBatch.HEADER_BYTES)) {
-            split.largestRecordBytes = plain.check(Integer.MAX_VALUE);
+            split.largestRecordBytes = plain.check(Integer.MAX_VALUE, mayBePrepared);
             if (split.largestRecordBytes > RecordBatch.PLAIN_BYTES_MAX / 2) {
                 throw new BatchTooLargeException("a record takes " + split.largestRecordBytes + " bytes decompressed");
             }

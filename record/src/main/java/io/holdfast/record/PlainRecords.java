@@ -19,6 +19,8 @@ final class PlainRecords implements AutoCloseable {
 
     private static final int MEMORY_BYTES = 256 << 10;
     private static final int GROWTH = 4;
+    private static final ByteBuffer PREPARED_BY =
+            ByteBuffer.wrap(HeaderNames.PREPARED_BY.getBytes(StandardCharsets.UTF_8));
     /** Arrays to decompress into. Decoded records are copies, so an array can be reused at once. */
     private static final BlockingQueue<byte[]> MEMORY =
             new ArrayBlockingQueue<>(2 * Runtime.getRuntime().availableProcessors());
@@ -96,6 +98,11 @@ final class PlainRecords implements AutoCloseable {
      * @return bytes of the largest record, as {@link LogRecord#sizeInBytes} counts them
      */
     int check(int headersMax) throws InvalidBatchException {
+        return check(headersMax, true);
+    }
+
+    /** @param mayBePrepared if false, no record may have the header {@link HeaderNames#PREPARED_BY} */
+    int check(int headersMax, boolean mayBePrepared) throws InvalidBatchException {
         if ((long) count * RECORD_BYTES_MIN > body.remaining()) {
             throw new InvalidBatchException(count + " records do not fit " + body.remaining() + " bytes");
         }
@@ -128,7 +135,14 @@ final class PlainRecords implements AutoCloseable {
                 throw new BatchTooLargeException("the records have more than " + RecordBatch.HEADERS_MAX + " headers");
             }
             for (int h = 0; h < headerCount; h++) {
-                size += skipField(in, false) + skipField(in, true);
+                int name = skipField(in, false);
+                if (!mayBePrepared
+                        && name == PREPARED_BY.remaining()
+                        && in.slice(in.position() - name, name).equals(PREPARED_BY)) {
+                    throw new InvalidBatchException("record " + i + " has the header " + HeaderNames.PREPARED_BY
+                            + ", but only a scheduled batch can prepare records");
+                }
+                size += name + skipField(in, true);
             }
             if (in.hasRemaining()) {
                 throw new InvalidBatchException("record " + i + " is not as long as it says");

@@ -284,8 +284,13 @@ public final class RecordBatch {
      * @throws BatchTooLargeException if the records are larger
      */
     public int verifyRecords(int plainBytesMax) throws InvalidBatchException {
+        return verifyRecords(plainBytesMax, true);
+    }
+
+    /** @param mayBePrepared if false, no record may have the header {@link HeaderNames#PREPARED_BY} */
+    public int verifyRecords(int plainBytesMax, boolean mayBePrepared) throws InvalidBatchException {
         try (PlainRecords records = plain(plainBytesMax)) {
-            return records.check(HEADERS_MAX);
+            return records.check(HEADERS_MAX, mayBePrepared);
         }
     }
 

@@ -87,7 +87,11 @@ final class BatchApplier {
             return refused(BatchResult.BATCH_RESULT_READ_ONLY, 0);
         }
         if (batch.hasDue()) {
-            return schedule.remove(SchedulePosition.of(batch.getDue()))
+            SchedulePosition position = SchedulePosition.of(batch.getDue());
+            if (position.isPrepared()) {
+                return admitCommit(batch, position, endOfLog, nowMs);
+            }
+            return schedule.remove(position)
                     ? appended(endOfLog, 0)
                     : refused(BatchResult.BATCH_RESULT_NOT_SCHEDULED, 0);
         }
@@ -113,7 +117,12 @@ final class BatchApplier {
         return switch (decision.verdict()) {
             case APPEND -> admitNew(batch, records, decision.skip(), endOfLog, nowMs);
             case DUPLICATE -> duplicate(BatchResult.BATCH_RESULT_DUPLICATE, decision.firstOffset(), decision.dueMs());
-            case DUPLICATE_OFFSET_UNKNOWN -> refused(BatchResult.BATCH_RESULT_DUPLICATE_OFFSET_UNKNOWN, 0);
+            case DUPLICATE_OFFSET_UNKNOWN -> {
+                SchedulePosition earlier = schedule.earlierAttempt(batch.getScheduled(), nowMs);
+                yield earlier == null
+                        ? refused(BatchResult.BATCH_RESULT_DUPLICATE_OFFSET_UNKNOWN, 0)
+                        : duplicate(BatchResult.BATCH_RESULT_DUPLICATE, earlier.number(), earlier.dueMs());
+            }
             case FENCED -> refused(BatchResult.BATCH_RESULT_FENCED, decision.expected());
             case GAP -> refused(BatchResult.BATCH_RESULT_GAP, decision.expected());
             case GAP_AFTER_RECOVERY ->
@@ -137,10 +146,37 @@ final class BatchApplier {
         windowMs = 0;
     }
 
+    /** The message id of a prepared record counts only from here on: after a rollback, it must not make another record a duplicate. */
+    private BatchReply admitCommit(BatchHeader batch, SchedulePosition position, long endOfLog, long nowMs)
+            throws IOException {
+        List<MessageId> ids = ids(batch, 0);
+        long window = batch.getMessageIds().getWindowMs();
+        for (MessageId id : ids) {
+            if (dedup.isUndecided(id, null)) {
+                return refused(BatchResult.BATCH_RESULT_ID_UNCOMMITTED, 0);
+            }
+            KnownId known = dedup.find(id, nowMs, window);
+            if (known != null && schedule.commit(position, known.dueMs() == null ? known.offset() : null, nowMs)) {
+                return duplicate(BatchResult.BATCH_RESULT_DUPLICATE_ID, known.offset(), known.dueMs());
+            }
+        }
+        if (!schedule.commit(position, endOfLog, nowMs)) {
+            return refused(BatchResult.BATCH_RESULT_NOT_SCHEDULED, 0);
+        }
+        windowMs = Math.max(windowMs, window);
+        ids.forEach(id -> enterId(batch, id, nowMs, endOfLog, null));
+        return appended(endOfLog, 0);
+    }
+
     private BatchReply admitNew(BatchHeader batch, List<IncomingRecord> records, int skip, long endOfLog, long nowMs)
             throws IOException {
         if (batch.hasKeysVersion() && batch.getKeysVersion() < keysVersion) {
             return refused(BatchResult.BATCH_RESULT_KEYS_MOVED, keysVersion);
+        }
+        SchedulePosition earlier = schedule.earlierAttempt(batch.getScheduled(), nowMs);
+        if (earlier != null) {
+            enterProducer(batch, 0, earlier.number(), earlier.dueMs(), nowMs);
+            return duplicate(BatchResult.BATCH_RESULT_DUPLICATE_ID, earlier.number(), earlier.dueMs());
         }
         List<MessageId> ids = ids(batch, skip);
         long window = batch.getMessageIds().getWindowMs();

@@ -32,6 +32,7 @@ import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.consensus.transaction.ReplicaTransactions;
 import io.holdfast.consensus.transaction.coordinator.TransactionTable;
 import io.holdfast.internal.v1.TopicRow;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -74,7 +75,7 @@ public record PartitionComponents(
                 new ReplicaProducers(replica),
                 new ReplicaQueues(replica, subjects, stream, queues),
                 new ReplicaConsumerGroups(replica, consumerGroups),
-                new ReplicaSchedule(replica, schedules, record -> append(replica, record)),
+                new ReplicaSchedule(replica, schedules, (record, batch, ids) -> append(replica, record, batch, ids)),
                 new ReplicaMessageIds(replica),
                 new ReplicaTimestamps(
                         replica.log(), offset -> replica.ask(TimestampTable.TYPE, table -> table.from(offset))),
@@ -83,10 +84,12 @@ public record PartitionComponents(
                 new ReplicaCompaction(replica));
     }
 
-    private static CompletableFuture<Long> append(PartitionReplica replica, ScheduledRecord record) {
+    private static CompletableFuture<Long> append(
+            PartitionReplica replica, ScheduledRecord record, ByteBuffer batch, BatchAppend.@Nullable Ids ids) {
         BatchAppend.Terms terms = BatchAppend.Terms.from(record.position())
+                .withIds(ids)
                 .withRelay(replica.relay().termsOfDue(record.relay()));
-        BatchAppend append = new BatchAppend(record.batch(), null, terms);
+        BatchAppend append = new BatchAppend(batch, null, terms);
         return replica.writes().append(append).thenApply(AppendResult::appendTimeMs);
     }
 }

@@ -5,12 +5,15 @@ import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
 import io.holdfast.consensus.component.TableQuestion;
+import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.internal.v1.CancelCommand;
 import io.holdfast.internal.v1.CancelReply;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduled records of a replica. Gives {@link ScheduleCoordinator} access to the replica, and answers questions of operators. The
@@ -21,16 +24,26 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
     private static final long SOON_MS = 5_000;
 
     private final ScheduleResources resources;
-    private final Function<ScheduledRecord, CompletableFuture<Long>> log;
+    private final Log log;
+    private final PreparedDecisions decisions;
     private final ScheduleCoordinator coordinator;
 
-    /** @param log appends a record if it is still scheduled; completes with the time of the append */
-    public ReplicaSchedule(
-            Replica replica, ScheduleResources resources, Function<ScheduledRecord, CompletableFuture<Long>> log) {
+    /** The log of the partition. */
+    public interface Log {
+        /** Appends the batch in place of the record, if that is still scheduled. Completes with the time of the append. */
+        CompletableFuture<Long> append(ScheduledRecord record, ByteBuffer batch, BatchAppend.@Nullable Ids ids);
+    }
+
+    public ReplicaSchedule(Replica replica, ScheduleResources resources, Log log) {
         super(replica);
         this.resources = resources;
         this.log = log;
         coordinator = new ScheduleCoordinator(this, resources);
+        decisions = new PreparedDecisions(replica, log, resources.executor());
+    }
+
+    public PreparedDecisions decisions() {
+        return decisions;
     }
 
     public ScheduleCoordinator coordinator() {
@@ -39,7 +52,12 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
 
     @Override
     public boolean isActive() {
-        return earliestMs() < resources.clockMs().getAsLong() + SOON_MS;
+        return needsLeaderMs() < resources.clockMs().getAsLong() + SOON_MS;
+    }
+
+    /** From when on the partition must be active. Prepared records need a leader all the time, which asks about them. */
+    public long needsLeaderMs() {
+        return prepared() > 0 ? 0 : earliestMs();
     }
 
     /** Cancels scheduled records. Completes with whether each of them was still scheduled. */
@@ -60,6 +78,24 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
     /** Number of scheduled records. */
     public long records() {
         return number(ScheduleTable::records);
+    }
+
+    /** How many of them are prepared. */
+    public long prepared() {
+        return number(ScheduleTable::preparedCount);
+    }
+
+    /** When the oldest undecided record was prepared. Empty if there is none, or if the table cannot be read. */
+    public OptionalLong oldestPreparedMs() {
+        try {
+            return prepared() == 0
+                    ? OptionalLong.empty()
+                    : ask(table -> table.prepared(0, 1, 1)).stream()
+                            .mapToLong(first -> PreparedRecord.of(first.row()).preparedMs())
+                            .findFirst();
+        } catch (Refusal unreadable) {
+            return OptionalLong.empty();
+        }
     }
 
     /** Size in bytes of the scheduled records. */
@@ -83,6 +119,6 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
 
     @Override
     public CompletableFuture<Long> append(ScheduledRecord record) {
-        return log.apply(record);
+        return log.append(record, record.batch(), null);
     }
 }

@@ -50,9 +50,12 @@ final class ScheduleRows {
         return rows.get(encode(key));
     }
 
-    /** Reads the rows from this position on. */
+    /** Reads the rows from this position on. Those of {@link PreparedHistory} come last, and begin with a negative byte. */
     void scan(SchedulePosition from, Visitor visitor) throws IOException {
-        rows.scan(rows.headKey(), encode(new Key(from)), (key, batch) -> visitor.visit(decode(key), batch));
+        rows.scan(
+                rows.headKey(),
+                encode(new Key(from)),
+                (key, batch) -> key.get(key.position()) >= 0 && visitor.visit(decode(key), batch));
     }
 
     /** Writes rows ahead of the checkpoint. */

@@ -9,8 +9,10 @@ import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.schedule.ScheduleRows.Key;
 import io.holdfast.internal.v1.CancelCommand;
 import io.holdfast.internal.v1.CancelReply;
+import io.holdfast.internal.v1.PreparedDecision;
 import io.holdfast.internal.v1.ScheduleKey;
 import io.holdfast.internal.v1.ScheduleState;
+import io.holdfast.internal.v1.ScheduledBatch;
 import io.holdfast.internal.v1.StagedSchedule;
 import io.holdfast.internal.v1.TransactionEnd;
 import io.holdfast.internal.v1.TransactionStamp;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The scheduled records of a partition. Replicated state: only the apply thread changes it, and checkpoints store it. Not thread-safe,
  * except for the methods that say so.
  *
- * <p>The records are on disk ({@link ScheduleRows}). Memory holds only three counters, the positions of open transactions and
+ * <p>The records are on disk ({@link ScheduleRows}). Memory holds only counters, the positions of open transactions and
  * those removed since the last checkpoint, so its use does not depend on the number of scheduled records.
  */
 public final class ScheduleTable implements ReplicatedTable {
@@ -38,6 +40,7 @@ public final class ScheduleTable implements ReplicatedTable {
 
     private final ScheduleRows rows;
     private final StagedRecords staged;
+    private final PreparedHistory history;
     /** Records added by the entry that is being applied. */
     private final Map<Key, ByteString> added = new HashMap<>();
     /** Positions removed since the last checkpoint, whose rows still exist. */
@@ -50,6 +53,9 @@ public final class ScheduleTable implements ReplicatedTable {
     private volatile long records;
 
     private volatile long bytes;
+    private volatile long prepared;
+    /** No prepared record has a lower number. It spares scans the rows of decided records. */
+    private long preparedFrom;
     /** No scheduled record comes before this position. */
     private SchedulePosition lowerBound = SchedulePosition.FIRST;
 
@@ -62,6 +68,8 @@ public final class ScheduleTable implements ReplicatedTable {
         nextNumber = state.getNextNumber();
         records = state.getRecords();
         bytes = state.getBytes();
+        prepared = state.getPrepared();
+        history = new PreparedHistory(stored);
         bound(SchedulePosition.FIRST);
         due(0, 0, 0); // determines the earliest due time
     }
@@ -73,28 +81,33 @@ public final class ScheduleTable implements ReplicatedTable {
                     .setNextNumber(nextNumber)
                     .setRecords(records)
                     .setBytes(bytes)
+                    .setPrepared(prepared)
                     .addAllStaged(staged.rows())
                     .build();
             to.put(checkpoint, to.headKey(), state);
         }
         deleting = List.copyOf(removed);
         deleting.forEach(key -> to.delete(checkpoint, rows.encode(key)));
+        history.store(to, checkpoint);
     }
 
     @Override
     public void checkpointStored() {
         deleting.forEach(removed::remove);
         deleting = List.of();
+        history.checkpointStored();
     }
 
     // ---- apply
 
-    /** Cancels scheduled records. */
+    /** Cancels scheduled records, or rolls back prepared ones. */
     @Override
     public CancelReply apply(ByteString command, AppliedEntry entry) throws IOException {
         CancelReply.Builder reply = CancelReply.newBuilder();
-        for (ScheduleKey key : CancelCommand.parseFrom(command).getKeysList()) {
-            reply.addCancelled(remove(SchedulePosition.of(key)));
+        CancelCommand cancel = CancelCommand.parseFrom(command);
+        for (ScheduleKey key : cancel.getKeysList()) {
+            reply.addCancelled(
+                    remove(SchedulePosition.of(key), cancel.getRollsBack() ? PreparedDecision.newBuilder() : null, 0));
         }
         return reply.build();
     }
@@ -117,7 +130,7 @@ public final class ScheduleTable implements ReplicatedTable {
             long arrival = Math.max(nextNumber, position.number());
             nextNumber = arrival + 1;
             rows.put(Map.of(new Key(position, arrival), batch));
-            bytes = bytes + batch.size();
+            count(position, batch);
             schedule(position);
         }
     }
@@ -143,8 +156,17 @@ public final class ScheduleTable implements ReplicatedTable {
     private SchedulePosition addRow(long dueMs, ByteString batch) {
         SchedulePosition position = new SchedulePosition(Math.max(0, dueMs), nextNumber++);
         added.put(new Key(position), batch);
-        bytes = bytes + batch.size();
+        count(position, batch);
         return position;
+    }
+
+    private void count(SchedulePosition position, ByteString batch) {
+        bytes = bytes + batch.size();
+        if (position.isPrepared()) {
+            preparedFrom = prepared == 0 ? position.number() : Math.min(preparedFrom, position.number());
+            prepared = prepared + 1;
+            history.prepared(position.number(), PreparedRecord.of(batch.asReadOnlyByteBuffer()));
+        }
     }
 
     private void schedule(SchedulePosition position) {
@@ -156,32 +178,47 @@ public final class ScheduleTable implements ReplicatedTable {
 
     /** Removes a record from the schedule. Returns false if it is not scheduled. */
     public boolean remove(SchedulePosition position) throws IOException {
+        return remove(position, null, 0);
+    }
+
+    /** The same for the commit of a prepared record, whose offset may be unknown. */
+    public boolean commit(SchedulePosition position, @Nullable Long offset, long nowMs) throws IOException {
+        PreparedDecision.Builder outcome = PreparedDecision.newBuilder().setCommitted(true);
+        return remove(position, offset == null ? outcome : outcome.setOffset(offset), nowMs);
+    }
+
+    private boolean remove(SchedulePosition position, PreparedDecision.@Nullable Builder outcome, long commitMs)
+            throws IOException {
         Row row = find(position);
         if (row == null) {
             return false;
         }
         removed.add(row.key);
         records = records - 1;
-        bytes = bytes - row.bytes;
+        bytes = bytes - row.bytes.remaining();
+        if (position.isPrepared()) {
+            prepared = prepared - 1;
+            history.removed(position.number(), PreparedRecord.of(row.bytes), outcome, commitMs);
+        }
         if (records == 0) {
             bound(position);
         }
         return true;
     }
 
-    private record Row(Key key, int bytes) {}
+    private record Row(Key key, ByteBuffer bytes) {}
 
     private @Nullable Row find(SchedulePosition position) throws IOException {
         Key own = new Key(position);
         byte[] batch = mayBeKept(own) ? rows.get(own) : null;
         if (batch != null) {
-            return new Row(own, batch.length);
+            return new Row(own, ByteBuffer.wrap(batch));
         }
         List<Row> copies = new ArrayList<>();
         rows.scan(position, (key, copy) -> {
             boolean isThere = key.position().equals(position);
             if (isThere && mayBeKept(key)) {
-                copies.add(new Row(key, copy.length));
+                copies.add(new Row(key, ByteBuffer.wrap(copy)));
             }
             return isThere;
         });
@@ -207,6 +244,44 @@ public final class ScheduleTable implements ReplicatedTable {
     /** Number of scheduled records. Any thread. */
     public long records() {
         return records;
+    }
+
+    /** How many of them are prepared. Any thread. */
+    public long preparedCount() {
+        return prepared;
+    }
+
+    long nextNumber() {
+        return nextNumber;
+    }
+
+    @Nullable
+    ScheduledRecord get(SchedulePosition position) throws IOException {
+        Row row = find(position);
+        return row == null ? null : new ScheduledRecord(position, row.bytes);
+    }
+
+    /** Where an earlier attempt has prepared the record; null if none has, or if the record has a due time. */
+    public @Nullable SchedulePosition earlierAttempt(ScheduledBatch record, long nowMs) throws IOException {
+        return record.getDueMs() == SchedulePosition.NEVER_MS
+                ? history.earlier(PreparedRecord.of(record.getBatch().asReadOnlyByteBuffer()), nowMs)
+                : null;
+    }
+
+    @Nullable
+    PreparedDecision decision(long number) throws IOException {
+        return history.decision(number);
+    }
+
+    /** Like {@link #list}, for the prepared records from this number on. */
+    List<ScheduledRecord> prepared(long from, int recordsMax, long bytesMax) throws IOException {
+        List<ScheduledRecord> page =
+                list(SchedulePosition.prepared(Math.max(from, preparedFrom)), recordsMax, bytesMax);
+        page.removeIf(record -> !record.position().isPrepared());
+        if (from <= preparedFrom && !page.isEmpty()) {
+            preparedFrom = page.get(0).position().number();
+        }
+        return page;
     }
 
     /** Says which scheduled records belong to a backup's cut. */

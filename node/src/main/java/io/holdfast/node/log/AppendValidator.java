@@ -121,7 +121,7 @@ public final class AppendValidator {
                     && !replica.writes().isStored(appends)) {
                 throw Refusal.later(
                         ErrorReason.ERROR_REASON_TOPIC_FULL,
-                        "wait until some scheduled records are due, or cancel some: the partition has reached its"
+                        "wait until some scheduled records are due, or cancel or decide some: the partition has reached its"
                                 + " limit for them",
                         Duration.ofSeconds(1));
             }
@@ -258,10 +258,15 @@ public final class AppendValidator {
 
     /** Validates a batch from a client for a partition that this node leads. Returns the batch itself, or its parts. */
     List<RecordBatch> accept(
-            MetadataImage image, GroupId group, Principal sender, RecordBatch batch, @Nullable Sequence sequence) {
+            MetadataImage image,
+            GroupId group,
+            Principal sender,
+            RecordBatch batch,
+            @Nullable Sequence sequence,
+            boolean scheduled) {
         try {
             PartitionReplica replica = leader(group, sender.isNode()); // checked first, because it costs less
-            List<RecordBatch> parts = check.accept(image, group, sender, batch);
+            List<RecordBatch> parts = check.accept(image, group, sender, batch, scheduled);
             SubjectRules.check(image, group, parts);
             checkSessionRoom(replica, parts, sequence);
             return parts;

@@ -35,7 +35,8 @@ final class BatchCheck {
      *
      * @return the batch itself, or its parts
      */
-    List<RecordBatch> accept(MetadataImage image, GroupId group, Principal sender, RecordBatch batch) {
+    List<RecordBatch> accept(
+            MetadataImage image, GroupId group, Principal sender, RecordBatch batch, boolean scheduled) {
         if (batch.isTransactional()) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_INVALID_BATCH,
@@ -47,14 +48,20 @@ final class BatchCheck {
                     + batch.sizeInBytes() + " bytes, the limit is " + topic.batchBytes());
         }
         int bytesMax = Math.max(limits.batchBytesMax(), topic.batchBytes());
+        // A node also passes on records of the log, which it could never correct.
+        boolean mayBePrepared = scheduled || sender.isNode();
         try {
             batch.verifyComplete();
             int plainBytesMax = batch.recordCount() == 1 ? bytesMax : limits.batchBytesMax();
             try {
-                checkLargest(image, topic, batch, batch.verifyRecords(plainBytesMax - RecordBatch.HEADER_BYTES));
+                checkLargest(
+                        image,
+                        topic,
+                        batch,
+                        batch.verifyRecords(plainBytesMax - RecordBatch.HEADER_BYTES, mayBePrepared));
                 return List.of(batch);
             } catch (BatchTooLargeException e) {
-                BatchSplit split = split(batch, bytesMax);
+                BatchSplit split = split(batch, bytesMax, mayBePrepared);
                 checkLargest(image, topic, batch, split.largestRecordBytes());
                 return split.parts();
             }
@@ -74,9 +81,9 @@ final class BatchCheck {
         return new MessageLimits(allowed.recordBytes(), Math.min(allowed.batchBytes(), storedBytesMax(image)));
     }
 
-    private BatchSplit split(RecordBatch batch, int bytesMax) throws InvalidBatchException {
+    private BatchSplit split(RecordBatch batch, int bytesMax, boolean mayBePrepared) throws InvalidBatchException {
         synchronized (splitting) {
-            return BatchSplit.of(batch, limits.batchBytesMax(), bytesMax);
+            return BatchSplit.of(batch, limits.batchBytesMax(), bytesMax, mayBePrepared);
         }
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.consensus.proposal.BatchAppend.Ids;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.relay.RelayRules;
+import io.holdfast.consensus.schedule.PreparedRecord;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -91,7 +92,7 @@ final class BatchPublisher {
      * Accepts a batch.
      *
      * @param terms set by the sender
-     * @param scheduled whether each record has a header with the time at which it is due
+     * @param scheduled whether each record has a header with the time at which it is due, or with the group that prepares it
      */
     CompletableFuture<Taken> take(
             Principal sender,
@@ -107,7 +108,7 @@ final class BatchPublisher {
         RecordBatch sent =
                 terms.transaction() == null ? new RecordBatch(bytes) : new RecordBatch(bytes).withoutTransactional();
         MetadataImage image = state.image();
-        List<RecordBatch> accepted = appends.accept(image, group, sender, sent, sequence);
+        List<RecordBatch> accepted = appends.accept(image, group, sender, sent, sequence, scheduled);
         Terms decided = terms.withRelay(RelayRules.ofAccepted(
                 image, group.topicId(), sequence == null ? 0 : sequence.getProducerId(), terms.skipsLive()));
         TopicConfig topic = config(group);
@@ -154,6 +155,7 @@ final class BatchPublisher {
         }
         List<LogRecord> records = RecordConversion.decode(batch);
         if (scheduled) {
+            records.replaceAll(record -> PreparedRules.accept(state.image(), record, terms));
             checkScheduled(records);
         }
         List<@Nullable Long> dueMs = scheduled ? dueTimes(records) : Collections.nCopies(records.size(), null);
@@ -343,7 +345,10 @@ final class BatchPublisher {
         long nowMs = WallClock.millis();
         List<@Nullable Long> times = new ArrayList<>();
         for (LogRecord record : records) {
-            times.add(Math.max(0, RecordConversion.checkDeliverAt(deliverAt(record), nowMs)));
+            times.add(
+                    PreparedRecord.isMarked(record)
+                            ? SchedulePosition.NEVER_MS
+                            : Math.max(0, RecordConversion.checkDeliverAt(deliverAt(record), nowMs)));
         }
         return times;
     }
@@ -361,9 +366,10 @@ final class BatchPublisher {
                 + " of each record in a scheduled batch to its due time, in milliseconds since 1970");
     }
 
+    /** The id of a prepared record counts at its commit. */
     private static MessageId id(LogRecord record) {
         byte[] id = header(record, HeaderNames.MESSAGE_ID);
-        return id == null ? MessageId.NONE : MessageId.of(id);
+        return id == null || PreparedRecord.isMarked(record) ? MessageId.NONE : MessageId.of(id);
     }
 
     private static byte @Nullable [] header(LogRecord record, String name) {

@@ -2,6 +2,7 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.schedule.PreparedRecord;
 import io.holdfast.consensus.subject.FoundRecord;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.SubjectNames;
@@ -41,12 +42,30 @@ public final class RecordConversion {
 
     /** The record that {@link #toApi} has converted. */
     public static LogRecord ofStored(Record record) {
-        return toLog(record, 0);
+        return convert(record, 0);
     }
 
     /** @param nowMs the time of a record that has none */
     public static LogRecord toLog(Record record, long nowMs) {
+        LogRecord converted = convert(record, nowMs);
+        if (!record.getPreparedBy().isEmpty()) {
+            PreparedRules.check(converted);
+        } else if (record.getHeadersCount() > 0 && PreparedRecord.isMarked(converted)) {
+            throw Refusal.invalid("set prepared_by instead of the header " + HeaderNames.PREPARED_BY);
+        }
+        return converted;
+    }
+
+    private static LogRecord convert(Record record, long nowMs) {
         List<RecordHeader> headers = headers(record);
+        if (!record.getPreparedBy().isEmpty()) {
+            // Questions and decisions use the fields, so a header of a forwarded record must not hide them.
+            headers.removeIf(header -> header.name().equals(HeaderNames.PREPARED_BY)
+                    || (header.name().equals(HeaderNames.MESSAGE_ID)
+                            && !record.getMessageId().isEmpty()));
+            headers.add(new RecordHeader(
+                    HeaderNames.PREPARED_BY, record.getPreparedBy().getBytes(StandardCharsets.UTF_8)));
+        }
         if (record.hasTtl()) {
             headers.add(new RecordHeader(HeaderNames.TTL_MS, ttl(record).getBytes(StandardCharsets.US_ASCII)));
         }

@@ -88,6 +88,10 @@ public final class RecordPublisher {
             throw Refusal.invalid("send at least one record");
         }
         TopicRow topic = node.state().topic(request.getTopic(), request.getTopicId());
+        if (request.getRecordsList().stream()
+                .anyMatch(record -> !record.getPreparedBy().isEmpty())) {
+            PreparedRules.checkLevel(node.state().image()); // an older leader would ignore the field
+        }
         if (request.hasExpectedSubjectOffset()) {
             return publish(context, withConditionHeader(topic, request));
         }
@@ -242,11 +246,11 @@ public final class RecordPublisher {
         List<LogRecord> logRecords = records.stream()
                 .map(record -> checked(context, group, record, nowMs))
                 .toList();
-        if (terms.expectedOffset() != null && records.stream().anyMatch(Record::hasDeliverAt)) {
+        if (terms.expectedOffset() != null && records.stream().anyMatch(RecordConversion::isScheduled)) {
             throw Refusal.invalid("remove the expected offset: a scheduled record has no offset yet");
         }
         TransactionRef transaction = transaction(request);
-        if (transaction != null && records.stream().anyMatch(Record::hasDeliverAt)) {
+        if (transaction != null && records.stream().anyMatch(RecordConversion::isScheduled)) {
             publisher.checkMaySchedule(context);
         }
         List<CompletableFuture<PublishResponse>> parts = new ArrayList<>();
@@ -254,11 +258,12 @@ public final class RecordPublisher {
         while (from < records.size()) {
             int until = from + 1;
             while (until < records.size()
-                    && records.get(from).hasDeliverAt() == records.get(until).hasDeliverAt()) {
+                    && RecordConversion.isScheduled(records.get(from))
+                            == RecordConversion.isScheduled(records.get(until))) {
                 until++;
             }
             List<LogRecord> part = logRecords.subList(from, until);
-            boolean scheduled = records.get(from).hasDeliverAt();
+            boolean scheduled = RecordConversion.isScheduled(records.get(from));
             Sequence first = BatchPublisher.plus(sequence, from);
             ByteBuffer batch = encode(part, bytesMax(part), first, transaction);
             CompletableFuture<PublishResponse> answer =

@@ -101,7 +101,7 @@ final class TransactionalBatches {
     void checkMaySchedule(RequestContext context) {
         if (!context.principal().isNode()) {
             throw Refusal.invalid(
-                    "remove deliver_at, or send the record outside the transaction: a transaction cannot schedule records");
+                    "remove deliver_at or prepared_by, or send the record outside the transaction: a transaction cannot schedule records");
         }
         if (!state.image().supports(FeatureLevel.THIRD)) {
             throw Refusal.of(

@@ -42,6 +42,7 @@ public final class MessageRecords {
     private static final Set<String> OF_FIELDS = Set.of(
             HeaderNames.TTL_MS,
             HeaderNames.DELIVER_AT_MS,
+            HeaderNames.PREPARED_AT_MS,
             HeaderNames.PRIORITY,
             HeaderNames.MESSAGE_ID,
             HeaderNames.SUBJECT,

@@ -2,6 +2,7 @@ package io.holdfast.node.monitor;
 
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.Headers;
 import io.holdfast.v1.ListBacklogsResponse;
 import io.holdfast.v1.ScheduledBacklog;
 import java.util.Collection;
@@ -21,13 +22,18 @@ final class ScheduledTopics {
 
     /** Adds the topics of this node to its answer. */
     static void addLocal(ListBacklogsResponse.Builder answer, ClusterState state, Predicate<String> isWanted) {
-        SortedMap<String, Long> counts = new TreeMap<>();
+        SortedMap<String, ScheduledBacklog> counts = new TreeMap<>();
         state.replicas().forEach((partition, replica) -> {
             TopicRow topic = state.image().visibleTopic(partition.topicId());
             long records =
                     topic != null && state.leads(replica) ? replica.schedule().records() : 0;
             if (topic != null && records > 0 && isWanted.test(topic.getName())) {
-                counts.merge(topic.getName(), records, Long::sum);
+                ScheduledBacklog.Builder one = ScheduledBacklog.newBuilder()
+                        .setTopic(topic.getName())
+                        .setRecords(records)
+                        .setPrepared(replica.schedule().prepared());
+                replica.schedule().oldestPreparedMs().ifPresent(ms -> one.setOldestPrepareTime(Headers.timestamp(ms)));
+                counts.merge(topic.getName(), one.build(), ScheduledTopics::sum);
             }
         });
         add(answer, counts, false);
@@ -35,17 +41,27 @@ final class ScheduledTopics {
 
     /** Adds the sums of the answers of all nodes to the answer for the caller. */
     static void addMerged(ListBacklogsResponse.Builder answer, Collection<ListBacklogsResponse> ofNodes) {
-        SortedMap<String, Long> counts = new TreeMap<>();
+        SortedMap<String, ScheduledBacklog> counts = new TreeMap<>();
         ofNodes.forEach(node ->
-                node.getScheduledList().forEach(one -> counts.merge(one.getTopic(), one.getRecords(), Long::sum)));
+                node.getScheduledList().forEach(one -> counts.merge(one.getTopic(), one, ScheduledTopics::sum)));
         add(answer, counts, ofNodes.stream().anyMatch(ListBacklogsResponse::getMoreScheduled));
     }
 
-    private static void add(ListBacklogsResponse.Builder answer, SortedMap<String, Long> counts, boolean hasMore) {
-        counts.entrySet().stream()
-                .limit(TOPICS_MAX)
-                .forEach(one -> answer.addScheduled(
-                        ScheduledBacklog.newBuilder().setTopic(one.getKey()).setRecords(one.getValue())));
+    private static ScheduledBacklog sum(ScheduledBacklog one, ScheduledBacklog other) {
+        return (oldestMs(one) < oldestMs(other) ? one : other)
+                .toBuilder()
+                        .setRecords(one.getRecords() + other.getRecords())
+                        .setPrepared(one.getPrepared() + other.getPrepared())
+                        .build();
+    }
+
+    private static long oldestMs(ScheduledBacklog backlog) {
+        return backlog.hasOldestPrepareTime() ? Headers.millis(backlog.getOldestPrepareTime()) : Long.MAX_VALUE;
+    }
+
+    private static void add(
+            ListBacklogsResponse.Builder answer, SortedMap<String, ScheduledBacklog> counts, boolean hasMore) {
+        counts.values().stream().limit(TOPICS_MAX).forEach(answer::addScheduled);
         answer.setMoreScheduled(hasMore || counts.size() > TOPICS_MAX);
     }
 }

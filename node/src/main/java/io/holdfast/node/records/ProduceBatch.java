@@ -8,6 +8,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ProducerToken;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.NodeBatch;
+import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.RecordPublisher;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
@@ -37,7 +38,7 @@ final class ProduceBatch {
     private final List<Integer> places = new ArrayList<>();
     private final List<LogRecord> records = new ArrayList<>();
     private long bytesLeft;
-    private boolean hasDueTimes;
+    private boolean hasScheduled;
 
     private ProduceBatch(TopicRow topic, int partition, ProducerToken token, ProduceRequest request) {
         PublishRequest.Builder names = PublishRequest.newBuilder()
@@ -80,7 +81,7 @@ final class ProduceBatch {
         if (bytesLeft >= 0 || records.isEmpty()) {
             places.add(place);
             records.add(record);
-            hasDueTimes |= request.getRecords(place).hasDeliverAt();
+            hasScheduled |= RecordConversion.isScheduled(request.getRecords(place));
         }
     }
 
@@ -95,7 +96,7 @@ final class ProduceBatch {
 
     /** Completes with a result for each record, and never fails. */
     CompletableFuture<List<PublishResult>> send(RequestContext context, RecordPublisher publisher) {
-        return FutureFailures.caught(() -> hasDueTimes
+        return FutureFailures.caught(() -> hasScheduled
                         ? publisher
                                 .publish(
                                         context,

@@ -2,11 +2,14 @@ package io.holdfast.node.schedule;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.AppendValidator;
+import io.holdfast.node.log.PreparedRules;
 import io.holdfast.node.log.ScheduleId;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.ByPartition;
@@ -20,6 +23,7 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ListScheduledRequest;
 import io.holdfast.v1.ListScheduledResponse;
 import io.holdfast.v1.ScheduleServiceGrpc;
+import io.holdfast.v1.ScheduledKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,16 +42,26 @@ final class ScheduleOperations {
     }
 
     /** The operations, by method. */
-    public ApiService service() {
+    public ApiService service(PreparedWatchers watchers) {
+        DecisionOperations decisions = new DecisionOperations(node, appends);
         return ApiService.of(ScheduleServiceGrpc.getServiceDescriptor())
                 .unary(ScheduleServiceGrpc.getListScheduledMethod(), this::listScheduled)
                 .unary(ScheduleServiceGrpc.getCancelScheduledMethod(), this::cancelScheduled)
+                .unary(ScheduleServiceGrpc.getCommitPreparedMethod(), decisions::commit)
+                .unary(ScheduleServiceGrpc.getRollBackPreparedMethod(), decisions::rollBack)
+                .streaming(ScheduleServiceGrpc.getWatchPreparedMethod(), watchers::watch)
                 .build();
     }
 
     private CompletableFuture<ListScheduledResponse> listScheduled(
             RequestContext context, ListScheduledRequest request) {
         @Nullable ScheduleId after = request.getPageToken().isEmpty() ? null : ScheduleId.parse(request.getPageToken());
+        if (request.getKind() == ScheduledKind.UNRECOGNIZED) {
+            throw Refusal.invalid("choose a kind that this version knows, not " + request.getKindValue());
+        }
+        if (request.getKind() == ScheduledKind.SCHEDULED_KIND_PREPARED) {
+            PreparedRules.checkLevel(node.state().image()); // an older leader would list the other kind
+        }
         int most = SchedulePages.most(request.getPageSize());
         TopicRow topic = node.state().topic(request.getTopic(), after == null ? 0 : after.topicId());
         List<CompletableFuture<ListScheduledResponse>> pages = new ArrayList<>();
@@ -74,7 +88,9 @@ final class ScheduleOperations {
                         context,
                         group,
                         () -> appends.readableReplica(context, group)
-                                .thenApplyAsync(replica -> SchedulePages.of(replica, after, most), node.executor()),
+                                .thenApplyAsync(
+                                        replica -> SchedulePages.of(replica, request.getKind(), after, most),
+                                        node.executor()),
                         leader -> ScheduleServiceGrpc.newFutureStub(leader).listScheduled(alone),
                         ListScheduledResponse.getDefaultInstance());
     }
@@ -89,11 +105,11 @@ final class ScheduleOperations {
         List<ScheduleId> ids =
                 request.getScheduleIdsList().stream().map(ScheduleId::parse).toList();
         TopicRow topic = node.state().topic(request.getTopic());
-        for (ScheduleId id : ids) { // fails if the topic or partition does not exist or was deleted
-            if (!topic.hasMirror()) { // a copy also has the records that its originals have given ids
-                node.state().topic(request.getTopic(), id.topicId());
+        for (ScheduleId id : ids) {
+            group(node.state(), request.getTopic(), id);
+            if (id.position().isPrepared() && !Mirrors.isReadOnly(topic)) {
+                throw Refusal.invalid("roll back record " + id + " with its message id: it is prepared");
             }
-            node.state().group(topic.getName(), id.partition());
         }
         return ByPartition.ask(
                         ids,
@@ -107,6 +123,14 @@ final class ScheduleOperations {
                         .setHeader(node.headers().header())
                         .addAllResults(results)
                         .build());
+    }
+
+    /** The partition of a record. Fails if its topic or partition does not exist, or was deleted. */
+    static GroupId group(ClusterState state, String topic, ScheduleId id) {
+        if (!state.topic(topic).hasMirror()) { // a copy also has the records that its originals have given ids
+            state.topic(topic, id.topicId());
+        }
+        return state.group(topic, id.partition());
     }
 
     private CompletableFuture<List<CancelScheduledResult>> cancel(

@@ -1,17 +1,22 @@
 package io.holdfast.node.schedule;
 
+import com.google.common.collect.Comparators;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.schedule.PreparedRecord;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.ScheduleId;
 import io.holdfast.node.request.Headers;
+import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.ListScheduledResponse;
+import io.holdfast.v1.ScheduledKind;
 import io.holdfast.v1.ScheduledRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Creates pages of scheduled records: for one partition, and combined from several. */
@@ -32,37 +37,61 @@ final class SchedulePages {
             List<io.holdfast.consensus.schedule.ScheduledRecord> records,
             boolean more,
             long totalRecords,
-            long totalBytes) {}
+            long totalBytes,
+            long totalPrepared) {}
 
     /** A page of one partition. */
-    static ListScheduledResponse of(PartitionReplica replica, @Nullable ScheduleId after, int most) {
+    static ListScheduledResponse of(
+            PartitionReplica replica, ScheduledKind kind, @Nullable ScheduleId after, int most) {
         GroupId group = replica.group().group();
         int partition = group.partition();
-        Found found = find(replica, from(partition, after), most);
+        SchedulePosition from = from(partition, after);
+        Found found = switch (kind) {
+            case SCHEDULED_KIND_PREPARED ->
+                find(replica, Comparators.max(from, SchedulePosition.prepared(0)), SchedulePosition::isPrepared, most);
+            case SCHEDULED_KIND_ALL -> find(replica, from, position -> true, most);
+            default -> find(replica, from, position -> !position.isPrepared(), most);
+        };
         ListScheduledResponse.Builder page = ListScheduledResponse.newBuilder()
                 .setTotalRecords(found.totalRecords)
-                .setTotalBytes(found.totalBytes);
+                .setTotalBytes(found.totalBytes)
+                .setTotalPrepared(found.totalPrepared);
         for (var record : found.records) {
-            page.addRecords(ScheduledRecord.newBuilder()
-                    .setScheduleId(ScheduleId.of(group, record.position()).toString())
-                    .setPartition(partition)
-                    .setDeliverAt(Headers.timestamp(record.position().dueMs()))
-                    .setRecord(RecordConversion.toApi(RecordConversion.decode(new RecordBatch(record.batch()))
-                            .get(0))));
+            page.addRecords(toApi(
+                    group,
+                    record.position(),
+                    RecordConversion.decode(new RecordBatch(record.batch())).get(0)));
         }
         return page.setNextPageToken(
                         found.more ? page.getRecords(page.getRecordsCount() - 1).getScheduleId() : "")
                 .build();
     }
 
+    static ScheduledRecord toApi(GroupId group, SchedulePosition position, LogRecord record) {
+        ScheduledRecord.Builder api = ScheduledRecord.newBuilder()
+                .setScheduleId(ScheduleId.of(group, position).toString())
+                .setPartition(group.partition())
+                .setDeliverAt(Headers.timestamp(position.dueMs()))
+                .setRecord(RecordConversion.toApi(record));
+        if (position.isPrepared()) {
+            PreparedRecord prepared = new PreparedRecord(record);
+            api.setPreparedBy(prepared.group())
+                    .setPrepareTime(Headers.timestamp(prepared.preparedMs()))
+                    .setMessageId(prepared.messageId());
+        }
+        return api.build();
+    }
+
     /** Only this step holds the partition's lock; the records are decoded afterwards. */
-    private static Found find(PartitionReplica replica, SchedulePosition from, int most) {
+    private static Found find(
+            PartitionReplica replica, SchedulePosition from, Predicate<SchedulePosition> isOfKind, int most) {
         return replica.schedule().ask(table -> {
             var records = table.list(from, most, PARTITION_BYTES_MAX);
+            records.removeIf(record -> !isOfKind.test(record.position()));
             boolean more = !records.isEmpty()
-                    && !table.list(records.get(records.size() - 1).position().next(), 1, 1)
-                            .isEmpty();
-            return new Found(records, more, table.records(), table.bytes());
+                    && table.list(records.get(records.size() - 1).position().next(), 1, 1).stream()
+                            .anyMatch(next -> isOfKind.test(next.position()));
+            return new Found(records, more, table.records(), table.bytes(), table.preparedCount());
         });
     }
 
@@ -85,7 +114,8 @@ final class SchedulePages {
         @Nullable ScheduleId end = null;
         for (ListScheduledResponse page : pages) {
             merged.setTotalRecords(merged.getTotalRecords() + page.getTotalRecords())
-                    .setTotalBytes(merged.getTotalBytes() + page.getTotalBytes());
+                    .setTotalBytes(merged.getTotalBytes() + page.getTotalBytes())
+                    .setTotalPrepared(merged.getTotalPrepared() + page.getTotalPrepared());
             all.addAll(page.getRecordsList());
             if (!page.getNextPageToken().isEmpty()) {
                 ScheduleId last = id(page.getRecords(page.getRecordsCount() - 1));

@@ -62,7 +62,7 @@ final class ScheduleTicker implements AutoCloseable {
                 activatedNanos.remove(group);
                 return;
             }
-            long earliest = replica.schedule().earliestMs();
+            long earliest = replica.schedule().needsLeaderMs();
             boolean mine = earliest <= now + WAKE_AHEAD_MS && state.leader(group) == state.nodeId();
             if (mine || earliest < now - WAKE_FOR_OTHERS_MS) {
                 activate(group, replica);

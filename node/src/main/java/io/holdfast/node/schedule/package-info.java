@@ -1,4 +1,4 @@
-/** Scheduled records: the service that lists and cancels them, and the task that appends them when they are due. */
+/** Scheduled records: the service that lists, cancels and decides them, and the tasks that append due ones and ask about prepared ones. */
 @NullMarked
 package io.holdfast.node.schedule;
 

@@ -101,6 +101,9 @@ final class AwaitedMessages {
         if (record.getSubject().isEmpty()) {
             throw Refusal.invalid("set the subject of the message");
         }
+        if (!record.getPreparedBy().isEmpty()) {
+            throw Refusal.invalid("publish a prepared record to its topic, not to a subject");
+        }
         Record api = withoutOwnHeaders(record);
         return new Message(
                 SubjectNames.subject(api.getSubject()),
