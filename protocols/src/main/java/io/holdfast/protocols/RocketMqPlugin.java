@@ -1,8 +1,10 @@
 package io.holdfast.protocols;
 
+import io.holdfast.node.CoreServices;
 import io.holdfast.node.ProtocolHost;
 import io.holdfast.node.ProtocolPlugin;
 import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.protocols.rocketmq.RocketMqGateway;
 import java.util.List;
 
@@ -15,8 +17,12 @@ public final class RocketMqPlugin implements ProtocolPlugin {
 
     @Override
     public void start(ProtocolHost host) {
+        CoreServices core = host.core();
         host.addGateway(
                 Setting.LISTEN_ROCKETMQ_PORT,
-                () -> new RocketMqGateway(host.core().gateway()));
+                () -> new RocketMqGateway(
+                        core.gateway(),
+                        new PullGroups(
+                                core.gateway(), core.consumerGroups().forwarded(core.node(), "RocketMQ's protocol"))));
     }
 }

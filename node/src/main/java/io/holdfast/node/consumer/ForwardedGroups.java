@@ -113,15 +113,6 @@ public final class ForwardedGroups {
         return subscription;
     }
 
-    /** Shows operators the connection of a member for a while. */
-    public void heard(RequestContext context, String group, String member) {
-        context.client().consumers().heartbeat(group, member, () -> {});
-    }
-
-    public void left(RequestContext context, String group, String member) {
-        context.client().consumers().left(group, member);
-    }
-
     // ---- topics
 
     public boolean mayRead(RequestContext context, String topic) {
@@ -136,7 +127,7 @@ public final class ForwardedGroups {
     }
 
     /**
-     * The context for a topic that belongs to a group, such as that of its retries. It has all permissions, so the gateway must use it for no
+     * The context for a topic that belongs to a group, such as that of its retries. It has all permissions, so the caller must use it for no
      * other topic.
      */
     public RequestContext forOwnTopic(RequestContext context, String call, String group) {
@@ -176,7 +167,7 @@ public final class ForwardedGroups {
     // ---- locks
 
     /**
-     * Takes or renews locks, and completes with the granted partitions. Partitions have no topic ids here. The gateway checks that the caller may
+     * Takes or renews locks, and completes with the granted partitions. Partitions have no topic ids here. The caller checks that the client may
      * read them.
      */
     public CompletableFuture<List<TopicPartition>> lock(

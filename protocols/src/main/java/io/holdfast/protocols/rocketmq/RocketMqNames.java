@@ -2,6 +2,7 @@ package io.holdfast.protocols.rocketmq;
 
 import com.google.common.base.CharMatcher;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.record.DeclaredNames;
 import java.util.Optional;
 
@@ -43,6 +44,12 @@ final class RocketMqNames {
         return Optional.of(DeclaredNames.queue(stored).name())
                 .filter(name -> VALID.matchesAllOf(name)
                         && DeclaredNames.topic(DeclaredNames.ROOT, name).equals(stored));
+    }
+
+    /** A client's topic, with the group that it belongs to. */
+    static PullGroups.Source source(String topic) {
+        return new PullGroups.Source(
+                topic(topic), isOfGroup(topic) ? group(topic.substring(topic.indexOf('%', 1) + 1)) : "");
     }
 
     /** Whether a client's topic has the retries or the dead letters of a group. */

@@ -1,0 +1,121 @@
+package io.holdfast.protocols.rocketmq;
+
+import com.google.common.math.IntMath;
+import io.holdfast.node.gateway.PullGroups;
+import io.holdfast.node.gateway.PulledPartition;
+import io.holdfast.node.request.Headers;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.WallClock;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.ReadRequest;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.TopicConfig;
+import java.util.concurrent.CompletableFuture;
+
+/** Stores the messages that a group has failed to consume: with a delay in its retry topic, and in the end as dead letters. Any thread. */
+record Retries(PullGroups groups, TopicConfig config) {
+    static final int RETRIES_DEFAULT = 16;
+
+    private static final int SEND_BACK = 36;
+    private static final int FIRST_LEVEL = 3;
+    private static final String ORIGIN_TOPIC = "RETRY_TOPIC";
+
+    void addTo(RequestTable requests) {
+        requests.add(
+                SEND_BACK,
+                (session, request) -> session.deliver(request, context -> sendBack(session, context, request)));
+    }
+
+    /** After an error, the client sends the whole message: see {@link #resend}. */
+    private CompletableFuture<Response> sendBack(RocketMqSession session, RequestContext context, Frame request) {
+        String group = request.text("group");
+        MessagePosition position = MessagePosition.of(request.number("offset"));
+        String topic = position.isRetry() ? RocketMqNames.RETRY + group : request.text("originTopic");
+        PulledPartition queue = groups.partition(
+                context, RocketMqNames.group(group), RocketMqNames.source(topic), position.partition());
+        ReadRequest.Builder one = ReadRequest.newBuilder()
+                .setStart(Start.newBuilder().setOffset(position.offset()))
+                .setUntilOffset(position.offset() + 1)
+                .setRecordsMax(1)
+                .setBytesMax(1);
+        return queue.read(
+                        context,
+                        one,
+                        read -> read.getRecordsList().stream()
+                                .map(stored -> Pull.deliverable(queue.topicId(), stored))
+                                .filter(found -> isMeant(found, position, request.text("originMsgId", "")))
+                                .findFirst()
+                                .orElseThrow(() -> new RocketMqError(
+                                        Response.SYSTEM_ERROR, "send the whole message: its topic no longer has it")))
+                .thenCompose(failed -> {
+                    if (!position.isRetry()) {
+                        failed.properties().put(ORIGIN_TOPIC, topic);
+                    }
+                    failed.properties().putIfAbsent("ORIGIN_MESSAGE_ID", position.id(session.storeHost()));
+                    long level = level(
+                            failed.reconsumeTimes(),
+                            request.integer("maxReconsumeTimes", RETRIES_DEFAULT),
+                            request.integer("delayLevel"));
+                    failed.properties().put(DueTimes.LEVEL, Long.toString(level));
+                    return store(
+                            context,
+                            group,
+                            new RocketMqMessage(
+                                    failed.flag(),
+                                    failed.bornMs(),
+                                    IntMath.saturatedAdd(failed.reconsumeTimes(), 1),
+                                    failed.properties(),
+                                    failed.body()),
+                            level == 0);
+                })
+                .thenApply(stored -> Response.OK);
+    }
+
+    /** The application can have changed the message's topic, and a topic can have been created again. */
+    private static boolean isMeant(RocketMqMessage found, MessagePosition position, String id) {
+        return id.isEmpty()
+                || id.equals(found.properties().get(RocketMqMessage.ID))
+                || id.endsWith(position.id(new byte[0]));
+    }
+
+    /** The delay level of the next attempt; 0 for a dead letter. */
+    static long level(int retries, int retriesMax, int wanted) {
+        if (retries >= retriesMax || wanted < 0) {
+            return 0;
+        }
+        return wanted > 0 ? wanted : (long) FIRST_LEVEL + Math.max(0, retries);
+    }
+
+    /** For a send to the retry topic of a group. Ordered consumers retry by themselves, and send only when they give up. */
+    CompletableFuture<PublishResult> resend(
+            RequestContext context, String group, RocketMqMessage message, int retriesMax) {
+        return groups.hasLocks(context, RocketMqNames.group(group))
+                .thenCompose(isOrdered ->
+                        store(context, group, message, isOrdered || message.reconsumeTimes() > retriesMax));
+    }
+
+    private CompletableFuture<PublishResult> store(
+            RequestContext context, String group, RocketMqMessage message, boolean isDead) {
+        checkOrigin(context, message);
+        long nowMs = WallClock.millis();
+        long dueMs = isDead ? nowMs : DueTimes.of(message, nowMs);
+        Record.Builder record = message.toRecord();
+        if (dueMs > nowMs) {
+            record.setDeliverAt(Headers.timestamp(dueMs));
+        }
+        return groups.append(
+                context,
+                RocketMqNames.source((isDead ? RocketMqNames.DLQ : RocketMqNames.RETRY) + group),
+                config,
+                record.build());
+    }
+
+    /** Users can share the name of a group. That gives none of them the messages of another's topics. */
+    void checkOrigin(RequestContext context, RocketMqMessage message) {
+        String origin = message.properties().get(ORIGIN_TOPIC);
+        if (origin != null) {
+            groups.checkRead(context, RocketMqNames.source(origin));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.holdfast.protocols.rocketmq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.StoredRecord;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PullTest {
+    @Test
+    void shouldContinueAtTheFirstMessageThatDoesNotFit() {
+        Pull.Page page = page(
+                MessageFilter.parse("TAG", " a||b "),
+                20,
+                tagged(10, "a"),
+                tagged(11, "c"),
+                tagged(14, "b"),
+                tagged(17, "a"));
+
+        assertThat(page.messages())
+                .extracting(message -> message.properties().get("TAGS"))
+                .containsExactly("a", "b");
+        assertAnswer(page.response(), Response.SUCCESS, 17);
+    }
+
+    @Test
+    void shouldMoveOverGapsAndMessagesThatDoNotMatch() {
+        assertAnswer(page(MessageFilter.ALL, 500).response(), Pull.NO_MATCH, 500);
+        assertAnswer(
+                page(MessageFilter.parse("SQL92", "TAGS > 9"), 11, tagged(10, "8"))
+                        .response(),
+                Pull.NO_MATCH,
+                11);
+        assertAnswer(
+                page(MessageFilter.parse("SQL92", "TAGS > 9"), 11, tagged(10, "10"))
+                        .response(),
+                Response.SUCCESS,
+                11);
+        assertAnswer(page(MessageFilter.ALL, 10).response(), Pull.NOT_FOUND, 10);
+    }
+
+    @Test
+    void shouldMoveAnOffsetOutsideTheLogToTheNearestBound() {
+        assertAnswer(pull(MessageFilter.ALL).failed(outOfRange("30", "40")), Pull.OFFSET_MOVED, 30);
+        assertAnswer(pull(MessageFilter.ALL).failed(outOfRange("0", "4")), Pull.OFFSET_MOVED, 4);
+    }
+
+    @Test
+    void shouldMarkABodyThatNoFrameCanCarry() {
+        StoredRecord.Builder large = tagged(10, "a").toBuilder();
+        large.getRecordBuilder().setValue(UnsafeByteOperations.unsafeWrap(new byte[Pull.BODY_BYTES_MAX + 1]));
+
+        Pull.Page page = page(MessageFilter.ALL, 11, large.build());
+
+        assertThat(page.messages().get(0).properties())
+                .containsEntry("HOLDFAST_OMITTED_BYTES", Integer.toString(Pull.BODY_BYTES_MAX + 1));
+        assertThat(page.response().body().size()).isLessThan(1_000);
+    }
+
+    @Test
+    void shouldRefuseInvalidFilters() {
+        Map.of("SQL92", "a >", "XPATH", "a", "TAG", "a".repeat(MessageFilter.CHARACTERS_MAX + 1))
+                .forEach((type, text) -> assertThatThrownBy(() -> MessageFilter.parse(type, text))
+                        .matches(failure -> RocketMqError.response(failure).code() == 23));
+    }
+
+    @Test
+    void shouldRaiseTheDelayOfRetriesUntilTheLast() {
+        assertThat(Retries.level(0, 16, 0)).isEqualTo(3);
+        assertThat(Retries.level(15, 16, 0)).isEqualTo(18);
+        assertThat(Retries.level(15, 16, 1)).isEqualTo(1);
+        assertThat(Retries.level(16, 16, 1)).isZero();
+        assertThat(Retries.level(0, 16, -1)).isZero();
+    }
+
+    private static Refusal outOfRange(String start, String end) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                "",
+                Map.of("log_start_offset", start, "high_watermark", end));
+    }
+
+    private static Pull pull(MessageFilter filter) {
+        return new Pull("t", false, 10, 2, Pull.BYTES_MAX, 0, filter);
+    }
+
+    private static Pull.Page page(MessageFilter filter, long next, StoredRecord... records) {
+        return pull(filter)
+                .page(
+                        ReadResponse.newBuilder()
+                                .addAllRecords(List.of(records))
+                                .setNextOffset(next)
+                                .build(),
+                        1,
+                        new byte[8]);
+    }
+
+    private static StoredRecord tagged(long offset, String tag) {
+        return StoredRecord.newBuilder()
+                .setOffset(offset)
+                .setRecord(new RocketMqMessage(0, 0, 0, Map.of("TAGS", tag), ByteString.EMPTY).toRecord())
+                .build();
+    }
+
+    private static void assertAnswer(Response response, int code, long next) {
+        assertThat(response.code()).isEqualTo(code);
+        assertThat(response.fields()).containsEntry("nextBeginOffset", Long.toString(next));
+    }
+}
