@@ -40,7 +40,12 @@ public final class Selector {
     public static Selector parse(String text) {
         boolean converts = text.startsWith(CONVERTS);
         SelectorText in = new SelectorText(converts ? text.substring(CONVERTS.length()) : text);
-        return new Selector(new SelectorParser(in, new SelectorValues(converts)).whole());
+        return new Selector(new SelectorParser(in, new SelectorValues(converts), false).whole());
+    }
+
+    /** As with {@link #CONVERTS}, and also with CONTAINS, STARTSWITH and ENDSWITH. Not for stored selectors, which older nodes must parse. */
+    public static Selector parseForTexts(String text) {
+        return new Selector(new SelectorParser(new SelectorText(text), new SelectorValues(true), true).whole());
     }
 
     public boolean matches(Fields fields) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * and       = not { "AND" not }
  * not       = "NOT" not | sum [ comparator sum | "IS" [ "NOT" ] "NULL" | [ "NOT" ] test ]
  * test      = "BETWEEN" sum "AND" sum | "IN" "(" string { "," string } ")" | "LIKE" string [ "ESCAPE" string ]
+ *           | ( "CONTAINS" | "STARTSWITH" | "ENDSWITH" ) string     (only with substring tests)
  * sum       = product { ( "+" | "-" ) product }
  * product   = value { ( "*" | "/" | "%" ) value }
  * value     = ( "+" | "-" ) value | "(" or ")" | literal | identifier
@@ -34,9 +36,11 @@ final class SelectorParser {
 
     private final SelectorText in;
     private final SelectorValues values;
+    private final boolean hasSubstringTests;
     private int depth;
 
-    SelectorParser(SelectorText in, SelectorValues values) {
+    SelectorParser(SelectorText in, SelectorValues values, boolean hasSubstringTests) {
+        this.hasSubstringTests = hasSubstringTests;
         this.in = in;
         this.values = values;
     }
@@ -138,8 +142,29 @@ final class SelectorParser {
         if (in.takeWord("LIKE")) {
             return negatedIf(isNegated, like(left.term));
         }
+        Term substring = hasSubstringTests ? substring(left.term, isNegated) : null;
+        if (substring != null) {
+            return substring;
+        }
         in.check(!isNegated, "BETWEEN, IN or LIKE");
         return null;
+    }
+
+    /** As in RocketMQ, a missing value makes both the test and its negated form false. */
+    private @Nullable Term substring(Term value, boolean isNegated) {
+        BiPredicate<String, String> holds;
+        if (in.takeWord("CONTAINS")) {
+            holds = String::contains;
+        } else if (in.takeWord("STARTSWITH")) {
+            holds = String::startsWith;
+        } else if (in.takeWord("ENDSWITH")) {
+            holds = String::endsWith;
+        } else {
+            return null;
+        }
+        String part = in.string();
+        return fields ->
+                value.in(fields) instanceof String text && !part.isEmpty() && holds.test(text, part) != isNegated;
     }
 
     private Term oneOf(Term value) {

@@ -10,7 +10,7 @@ public final class TextSelector {
 
     /** @throws io.holdfast.consensus.Refusal if it is invalid */
     public static Predicate<Map<String, String>> parse(String sql) {
-        Selector selector = Selector.parse(Selector.CONVERTS + sql);
+        Selector selector = Selector.parseForTexts(sql);
         return properties -> selector.matches(properties::get);
     }
 }

@@ -65,6 +65,25 @@ class PullTest {
     }
 
     @Test
+    void shouldTestSubstrings() {
+        Map.of(
+                        "a CONTAINS 'b%'",
+                        true,
+                        "a NOT CONTAINS 'b'",
+                        false,
+                        "a startswith 'ab'",
+                        true,
+                        "a ENDSWITH 'ab'",
+                        false,
+                        "b NOT ENDSWITH 'x'",
+                        false)
+                .forEach((sql, matches) -> assertThat(
+                                MessageFilter.parse("SQL92", sql).condition().test(Map.of("a", "ab%c")))
+                        .as(sql)
+                        .isEqualTo(matches));
+    }
+
+    @Test
     void shouldRefuseInvalidFilters() {
         Map.of("SQL92", "a >", "XPATH", "a", "TAG", "a".repeat(MessageFilter.CHARACTERS_MAX + 1))
                 .forEach((type, text) -> assertThatThrownBy(() -> MessageFilter.parse(type, text))
