@@ -101,6 +101,7 @@ class EveryCallIT extends HealthyCluster {
             "ReadStream",
             "Receive",
             "RestoreRetained",
+            "WatchPrepared",
             "WatchRoutes");
 
     private static final Binding BINDING =

@@ -9,6 +9,7 @@ import com.google.protobuf.util.Timestamps;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.client.CancelResult;
 import io.holdfast.client.ErrorReason;
+import io.holdfast.client.NodeState;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
@@ -17,23 +18,39 @@ import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.RecordPosition;
 import io.holdfast.client.ScheduledPage;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.WallClock;
+import io.holdfast.v1.CommitPreparedRequest;
+import io.holdfast.v1.CommitPreparedResponse;
+import io.holdfast.v1.Header;
+import io.holdfast.v1.ListScheduledRequest;
+import io.holdfast.v1.ListScheduledResponse;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LogServiceGrpc.LogServiceBlockingStub;
 import io.holdfast.v1.OpenProducerRequest;
+import io.holdfast.v1.PublishMessagesRequest;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
+import io.holdfast.v1.ScheduleServiceGrpc;
+import io.holdfast.v1.ScheduledKind;
 import io.holdfast.v1.Sequence;
+import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.WatchPreparedRequest;
+import io.holdfast.v1.WatchPreparedResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -227,6 +244,127 @@ class SchedulesIT extends HealthyCluster {
         assertThat(client.schedules().list(topic, "", 10).totalRecords()).isZero();
         assertThat(client.schedules().cancel(topic, List.of(first.getResults(2).getScheduleId())))
                 .noneMatch(CancelResult::isCancelled);
+    }
+
+    private static ScheduleServiceGrpc.ScheduleServiceBlockingStub schedule(int node) {
+        return ScheduleServiceGrpc.newBlockingStub(cluster.channel(node)).withDeadlineAfter(120, TimeUnit.SECONDS);
+    }
+
+    private static Record.Builder prepared(String id) {
+        return record(id).setMessageId(id).setPreparedBy("tills");
+    }
+
+    private static PublishResult publish(String topic, Record.Builder record) {
+        return log(1).publish(PublishRequest.newBuilder()
+                        .setTopic(topic)
+                        .addRecords(record)
+                        .build())
+                .getResults(0);
+    }
+
+    private static CommitPreparedResponse commit(int node, String topic, String scheduleId, String messageId) {
+        return schedule(node)
+                .commitPrepared(CommitPreparedRequest.newBuilder()
+                        .setTopic(topic)
+                        .setScheduleId(scheduleId)
+                        .setMessageId(messageId)
+                        .build());
+    }
+
+    @Test
+    void shouldAskAtAnotherNodeAndKnowTheDecisionsAfterALeaderChange() {
+        client.topics().create("sales", 1, 3);
+        String paid = publish("sales", prepared("paid")).getScheduleId();
+        String open = publish("sales", prepared("open")).getScheduleId();
+        publish("sales", record("plain"));
+        assertThat(commit(2, "sales", paid, "paid").getOffset()).isEqualTo(1);
+        int former = cluster.leaderOf(client, "sales", 0);
+
+        try {
+            client.cluster().setNodeState(former, NodeState.DRAINING);
+            TestCluster.await("another leader", PATIENCE, () -> cluster.leaderOf(client, "sales", 0) != former);
+            Iterator<WatchPreparedResponse> watch = schedule(former)
+                    .watchPrepared(WatchPreparedRequest.newBuilder()
+                            .setProducerGroup("tills")
+                            .build());
+            assertThat(watch.next().hasPrepared()).isFalse();
+            CompletableFuture<WatchPreparedResponse> question = CompletableFuture.supplyAsync(watch::next);
+            AtomicInteger seconds = new AtomicInteger();
+            TestCluster.await("a question", PATIENCE, () -> {
+                WallClock.setOffset(Duration.ofSeconds(seconds.incrementAndGet()));
+                return question.isDone();
+            });
+
+            assertThat(question.join().getPrepared().getScheduleId()).isEqualTo(open);
+            assertThat(publish("sales", prepared("open")).getScheduleId()).isEqualTo(open);
+            assertThat(commit(former, "sales", paid, "paid").getRepeated()).isTrue();
+            assertThat(commit(former, "sales", open, "open").getRepeated()).isFalse();
+            assertThat(values(await("sales", 3))).containsExactly("plain", "paid", "open");
+        } finally {
+            WallClock.setOffset(Duration.ZERO);
+            client.cluster().setNodeState(former, NodeState.ACTIVE);
+        }
+    }
+
+    @Test
+    void shouldKeepPreparedAndTimedRecordsApart() {
+        client.topics().create("mixed", 1, 3);
+        String half = publish("mixed", prepared("half")).getScheduleId();
+        String timed = publish(
+                        "mixed",
+                        record("timed").setDeliverAt(Timestamps.fromMillis(System.currentTimeMillis() + 3_600_000)))
+                .getScheduleId();
+
+        Map.of(
+                        ScheduledKind.SCHEDULED_KIND_UNSPECIFIED,
+                        List.of(timed),
+                        ScheduledKind.SCHEDULED_KIND_PREPARED,
+                        List.of(half),
+                        ScheduledKind.SCHEDULED_KIND_ALL,
+                        List.of(timed, half))
+                .forEach((kind, ids) -> {
+                    ListScheduledResponse page = schedule(2)
+                            .listScheduled(ListScheduledRequest.newBuilder()
+                                    .setTopic("mixed")
+                                    .setKind(kind)
+                                    .build());
+                    assertThat(page.getRecordsList())
+                            .extracting(one -> one.getScheduleId())
+                            .isEqualTo(ids);
+                    assertThat(page.getNextPageToken()).isEmpty();
+                    assertThat(page.getTotalPrepared()).isEqualTo(1);
+                });
+        assertThatThrownBy(() -> client.schedules().cancel("mixed", List.of(half)))
+                .hasMessageContaining("it is prepared");
+        assertThatThrownBy(() -> commit(1, "mixed", timed, "timed")).hasMessageContaining("not prepared");
+        client.topics().delete("mixed");
+        assertThatThrownBy(() -> commit(1, "mixed", half, "half")).isInstanceOf(StatusRuntimeException.class);
+    }
+
+    @Test
+    void shouldRefuseARecordThatItCannotPrepare() {
+        client.topics().create("unprepared", 1, 3);
+
+        Map.of(
+                        "message id",
+                        prepared("x").clearMessageId(),
+                        "producer group",
+                        prepared("x").setPreparedBy("g".repeat(256)),
+                        "due time",
+                        prepared("x").setDeliverAt(Timestamps.EPOCH),
+                        "instead of the header",
+                        record("x").addHeaders(Header.newBuilder().setName(HeaderNames.PREPARED_BY)))
+                .forEach((advice, record) ->
+                        assertThatThrownBy(() -> publish("unprepared", record)).hasMessageContaining(advice));
+        assertThat(SubjectServiceGrpc.newBlockingStub(cluster.channel(1))
+                        .publishMessages(PublishMessagesRequest.newBuilder()
+                                .addRecords(prepared("x").setSubject("unprepared"))
+                                .build())
+                        .getResults(0)
+                        .getError()
+                        .getMessage())
+                .contains("not to a subject");
+        assertThat(read("unprepared")).isEmpty();
     }
 
     @Test

@@ -53,6 +53,19 @@ class HostileBatchTest {
     }
 
     @Test
+    void shouldFindTheMarkOfAPreparedRecordInAnOrdinaryBatch() throws InvalidBatchException {
+        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.GZIP);
+        builder.add(new LogRecord(0, null, null, List.of(new RecordHeader("holdfast-prepared-to", null))));
+        builder.add(new LogRecord(0, null, null, List.of(new RecordHeader(HeaderNames.PREPARED_BY, null))));
+        RecordBatch batch = new RecordBatch(builder.build());
+
+        assertThat(batch.verifyRecords(PLAIN_MAX, true)).isPositive();
+        assertThatThrownBy(() -> batch.verifyRecords(PLAIN_MAX, false)).hasMessageContaining("record 1 has the header");
+        assertThatThrownBy(() -> BatchSplit.of(batch, 1, PLAIN_MAX, false))
+                .hasMessageContaining("record 1 has the header");
+    }
+
+    @Test
     void shouldNotMakeMillionsOfHeadersOfAFewKilobytes() throws Exception {
         int headers = 10_000_000;
         ByteArrayOutputStream fields = new ByteArrayOutputStream();

@@ -257,7 +257,7 @@ final class BatchApplier {
                 .build();
     }
 
-    private SchedulePosition schedule(BatchHeader batch) {
+    private SchedulePosition schedule(BatchHeader batch) throws IOException {
         ScheduledBatch record = batch.getScheduled();
         ByteString row = record.getBatch().concat(batch.getRelayTerms().toByteString());
         if (!batch.hasTransaction()) {

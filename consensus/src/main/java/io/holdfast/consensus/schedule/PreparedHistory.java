@@ -1,13 +1,13 @@
 package io.holdfast.consensus.schedule;
 
+import com.google.common.primitives.Shorts;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.RowCache;
 import io.holdfast.internal.v1.PreparedAttempt;
 import io.holdfast.internal.v1.PreparedDecision;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,39 +23,55 @@ final class PreparedHistory {
     /** Replicas apply this limit, so a change needs a feature level. */
     private static final long REPEAT_AFTER_COMMIT_MS = 120_000;
 
-    private static final byte DECISION = (byte) 0xFE;
-    private static final byte ATTEMPT = (byte) 0xFF;
+    private static final int ROW_BYTES = 150;
 
-    private final ComponentRows rows;
-    /** Since the last checkpoint, by key. An empty value deletes the row. */
-    private final Map<ByteString, ByteString> changed = new HashMap<>();
-
-    private Map<ByteString, ByteString> storing = Map.of();
+    private final RowCache<Short, PreparedDecision.Builder> decisions;
+    private final RowCache<ByteString, PreparedAttempt.Builder> attempts;
+    private volatile long changedBytes;
 
     PreparedHistory(ComponentRows rows) {
-        this.rows = rows;
+        decisions = new RowCache<>(
+                rows,
+                (char) 0xFE,
+                new RowCache.Codec<>(
+                        Shorts::toByteArray,
+                        row -> PreparedDecision.newBuilder().mergeFrom(row),
+                        row -> row.build().toByteArray(),
+                        row -> ROW_BYTES));
+        attempts = new RowCache<>(
+                rows,
+                (char) 0xFF,
+                new RowCache.Codec<>(
+                        ByteString::toByteArray,
+                        row -> PreparedAttempt.newBuilder().mergeFrom(row),
+                        row -> row.build().toByteArray(),
+                        row -> ROW_BYTES));
     }
 
-    void store(ComponentRows to, Update checkpoint) {
-        storing = new HashMap<>(changed);
-        storing.forEach((key, row) -> {
-            if (row.isEmpty()) {
-                to.delete(checkpoint, encode(key));
-            } else {
-                to.put(checkpoint, encode(key), row.toByteArray());
-            }
-        });
+    void store(Update checkpoint) {
+        decisions.store(checkpoint);
+        attempts.store(checkpoint);
+        changedBytes = 0;
     }
 
     void checkpointStored() {
-        storing.forEach(changed::remove);
-        storing = Map.of();
+        decisions.checkpointStored();
+        attempts.checkpointStored();
+    }
+
+    /** The heap of the rows that wait for a checkpoint. Any thread. */
+    long changedBytes() {
+        return changedBytes;
+    }
+
+    long heapBytes() {
+        return decisions.heapBytes() + attempts.heapBytes();
     }
 
     /** Where an earlier attempt has stored the same message; null if the record is new. */
     @Nullable
     SchedulePosition earlier(PreparedRecord record, long nowMs) throws IOException {
-        PreparedAttempt attempt = PreparedAttempt.parseFrom(get(attemptKey(record.fingerprint())));
+        PreparedAttempt.Builder attempt = attempts.get(record.fingerprint());
         boolean isOld = attempt.hasCommitMs() && nowMs - attempt.getCommitMs() > REPEAT_AFTER_COMMIT_MS;
         return attempt.hasNumber() && !isOld ? SchedulePosition.prepared(attempt.getNumber()) : null;
     }
@@ -63,71 +79,49 @@ final class PreparedHistory {
     /** Null if there was none, or if another one has replaced it. */
     @Nullable
     PreparedDecision decision(long number) throws IOException {
-        PreparedDecision decision = PreparedDecision.parseFrom(get(decisionKey(number)));
-        return decision.hasNumber() && decision.getNumber() == number ? decision : null;
+        PreparedDecision.Builder decision = decisions.get((short) number);
+        return decision.hasNumber() && decision.getNumber() == number ? decision.build() : null;
     }
 
-    void prepared(long number, PreparedRecord record) {
-        changed.put(
-                attemptKey(record.fingerprint()),
-                PreparedAttempt.newBuilder().setNumber(number).build().toByteString());
+    void prepared(long number, PreparedRecord record) throws IOException {
+        if (decision(number) != null) { // a former primary gets the record again from its new source
+            freeRow(number);
+        }
+        attempts.change(record.fingerprint()).setNumber(number).clearCommitMs();
+        changedBytes = decisions.changedBytes() + attempts.changedBytes();
     }
 
     /** @param outcome null if the record leaves a copy of its topic, which does not learn the decision */
     void removed(long number, PreparedRecord record, PreparedDecision.@Nullable Builder outcome, long nowMs)
             throws IOException {
-        PreparedDecision replaced = PreparedDecision.parseFrom(get(decisionKey(number)));
-        if (replaced.getCommitted()) {
-            forgetAttempt(replaced.getNumber(), replaced.getFingerprint());
-        }
+        PreparedDecision.Builder row = freeRow(number);
         ByteString fingerprint = record.fingerprint();
-        if (outcome != null && outcome.getCommitted()) {
-            changed.put(
-                    attemptKey(fingerprint),
-                    PreparedAttempt.newBuilder()
-                            .setNumber(number)
-                            .setCommitMs(nowMs)
-                            .build()
-                            .toByteString());
+        if (outcome != null) {
+            row.mergeFrom(outcome.build())
+                    .setNumber(number)
+                    .setMessageId(record.messageId())
+                    .setFingerprint(fingerprint);
+            decisions.grown(row.getMessageId().length());
+        }
+        if (row.getCommitted()) {
+            attempts.change(fingerprint).setNumber(number).setCommitMs(nowMs);
         } else {
             forgetAttempt(number, fingerprint);
         }
-        changed.put(
-                decisionKey(number),
-                outcome == null
-                        ? ByteString.EMPTY
-                        : outcome.setNumber(number)
-                                .setMessageId(record.messageId())
-                                .setFingerprint(fingerprint)
-                                .build()
-                                .toByteString());
+        changedBytes = decisions.changedBytes() + attempts.changedBytes();
+    }
+
+    private PreparedDecision.Builder freeRow(long number) throws IOException {
+        PreparedDecision.Builder row = decisions.change((short) number);
+        if (row.getCommitted()) {
+            forgetAttempt(row.getNumber(), row.getFingerprint());
+        }
+        return row.clear();
     }
 
     private void forgetAttempt(long number, ByteString fingerprint) throws IOException {
-        ByteString key = attemptKey(fingerprint);
-        if (PreparedAttempt.parseFrom(get(key)).getNumber() == number) {
-            changed.put(key, ByteString.EMPTY);
+        if (attempts.get(fingerprint).getNumber() == number) {
+            attempts.delete(fingerprint);
         }
-    }
-
-    private ByteString get(ByteString key) throws IOException {
-        ByteString row = changed.get(key);
-        if (row != null) {
-            return row;
-        }
-        byte[] stored = rows.get(encode(key));
-        return stored == null ? ByteString.EMPTY : ByteString.copyFrom(stored);
-    }
-
-    private static ByteString decisionKey(long number) {
-        return ByteString.copyFrom(new byte[] {DECISION, (byte) (number >> Byte.SIZE), (byte) number});
-    }
-
-    private static ByteString attemptKey(ByteString fingerprint) {
-        return ByteString.copyFrom(new byte[] {ATTEMPT}).concat(fingerprint);
-    }
-
-    private byte[] encode(ByteString key) {
-        return rows.key(key.size()).put(key.asReadOnlyByteBuffer()).array();
     }
 }

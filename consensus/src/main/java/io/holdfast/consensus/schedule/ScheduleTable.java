@@ -88,7 +88,7 @@ public final class ScheduleTable implements ReplicatedTable {
         }
         deleting = List.copyOf(removed);
         deleting.forEach(key -> to.delete(checkpoint, rows.encode(key)));
-        history.store(to, checkpoint);
+        history.store(checkpoint);
     }
 
     @Override
@@ -96,6 +96,15 @@ public final class ScheduleTable implements ReplicatedTable {
         deleting.forEach(removed::remove);
         deleting = List.of();
         history.checkpointStored();
+    }
+
+    @Override
+    public long heapBytes() {
+        return history.heapBytes();
+    }
+
+    long changedBytes() {
+        return history.changedBytes();
     }
 
     // ---- apply
@@ -118,7 +127,7 @@ public final class ScheduleTable implements ReplicatedTable {
     }
 
     /** Schedules a record. {@link #flush} writes its row. */
-    public SchedulePosition add(long dueMs, ByteString batch) {
+    public SchedulePosition add(long dueMs, ByteString batch) throws IOException {
         SchedulePosition position = addRow(dueMs, batch);
         schedule(position);
         return position;
@@ -136,7 +145,7 @@ public final class ScheduleTable implements ReplicatedTable {
     }
 
     /** Like {@link #add}, but until the transaction commits, the record is not due, listed or counted. Only its bytes count. */
-    public SchedulePosition stage(TransactionStamp transaction, long dueMs, ByteString batch) {
+    public SchedulePosition stage(TransactionStamp transaction, long dueMs, ByteString batch) throws IOException {
         SchedulePosition position = addRow(dueMs, batch);
         staged.add(transaction, position, batch.size());
         return position;
@@ -153,14 +162,14 @@ public final class ScheduleTable implements ReplicatedTable {
         }
     }
 
-    private SchedulePosition addRow(long dueMs, ByteString batch) {
+    private SchedulePosition addRow(long dueMs, ByteString batch) throws IOException {
         SchedulePosition position = new SchedulePosition(Math.max(0, dueMs), nextNumber++);
         added.put(new Key(position), batch);
         count(position, batch);
         return position;
     }
 
-    private void count(SchedulePosition position, ByteString batch) {
+    private void count(SchedulePosition position, ByteString batch) throws IOException {
         bytes = bytes + batch.size();
         if (position.isPrepared()) {
             preparedFrom = prepared == 0 ? position.number() : Math.min(preparedFrom, position.number());

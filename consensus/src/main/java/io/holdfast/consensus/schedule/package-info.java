@@ -17,6 +17,8 @@
  * <p>A node's own transaction can schedule records. They are staged: their rows exist, but the table passes over them until the commit, and
  * deletes them after an abort. Clients cannot do this, because the staged positions are in memory.
  *
+ * <p>A prepared record is a scheduled record that is never due: see docs/design/prepared.md.
+ *
  * <p>If the partition hibernates, its last leader activates it shortly before a record is due. If that node fails to, any other node does.
  */
 @NullMarked

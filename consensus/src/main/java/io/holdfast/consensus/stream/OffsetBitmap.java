@@ -2,6 +2,7 @@ package io.holdfast.consensus.stream;
 
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.RowCache;
 import io.holdfast.internal.v1.BitmapRow;
 import java.io.IOException;
 import java.util.BitSet;

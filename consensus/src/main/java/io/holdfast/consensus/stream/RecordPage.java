@@ -1,6 +1,7 @@
 package io.holdfast.consensus.stream;
 
 import com.google.common.primitives.Longs;
+import io.holdfast.consensus.component.RowCache;
 import io.holdfast.internal.v1.RecordPageRow;
 import io.holdfast.subject.Subject;
 import java.io.IOException;

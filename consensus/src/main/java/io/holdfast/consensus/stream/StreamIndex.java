@@ -1,6 +1,7 @@
 package io.holdfast.consensus.stream;
 
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.RowCache;
 import io.holdfast.internal.v1.StreamRow;
 import io.holdfast.subject.Subject;
 import java.io.IOException;

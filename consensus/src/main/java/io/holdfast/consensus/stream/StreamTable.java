@@ -6,6 +6,7 @@ import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.ReplicatedTable;
+import io.holdfast.consensus.component.RowCache;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.component.TransactionKey;
 import io.holdfast.internal.v1.BatchHeader;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.RowCache;
 import io.holdfast.internal.v1.SubjectOffsetsRow;
 import io.holdfast.subject.Subject;
 import java.io.IOException;

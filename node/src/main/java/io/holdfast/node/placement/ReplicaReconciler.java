@@ -315,7 +315,8 @@ public final class ReplicaReconciler implements Closeable {
                             config.producers().namedIdleExpiry().toMillis(),
                             config.producers().perPartitionMax());
             replica.group().checkpoint();
-        } else if (checkpoints.holdsTooMuch(replica.stream().changedBytes())) {
+        } else if (checkpoints.holdsTooMuch(
+                replica.stream().changedBytes() + replica.schedule().changedBytes())) {
             replica.group().checkpoint();
         }
     }

@@ -4,12 +4,15 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.OfferQuestionsRequest;
 import io.holdfast.internal.v1.OfferQuestionsResponse;
 import io.holdfast.node.log.PreparedRules;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
-import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
+import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.Action;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ScheduledRecord;
 import io.holdfast.v1.WatchPreparedRequest;
 import io.holdfast.v1.WatchPreparedResponse;
@@ -26,22 +29,39 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PreparedWatchers {
     private static final int BUFFER_BYTES = 128 << 10;
 
-    private final NodeContext node;
+    private final ClusterState state;
+    private final AccessControl access;
     /** By producer group. */
     private final Map<String, Set<Watcher>> watchers = new ConcurrentHashMap<>();
 
     private record Watcher(RequestContext context, ResponseStream<WatchPreparedResponse> stream) {
         synchronized boolean offer(WatchPreparedResponse question) {
-            boolean isReady = stream.isReady();
-            if (isReady) {
-                stream.send(question);
+            if (!stream.isReady()) {
+                return false;
             }
-            return isReady;
+            int bytes = question.getSerializedSize();
+            try (ReadAllowance memory = context.allowance().forNextResponse()) {
+                boolean fits = memory.read(bytes, 0, context.cancelled(), grant -> {
+                            grant.need(bytes);
+                            return CompletableFuture.completedFuture(true);
+                        })
+                        .exceptionally(shortage -> false)
+                        .getNow(false);
+                if (fits) {
+                    memory.send(() -> stream.send(question));
+                }
+                return fits;
+            }
+        }
+
+        synchronized void fail(Refusal refusal) {
+            stream.fail(refusal);
         }
     }
 
-    PreparedWatchers(NodeContext node) {
-        this.node = node;
+    PreparedWatchers(ClusterState state, AccessControl access) {
+        this.state = state;
+        this.access = access;
     }
 
     RequestStream<WatchPreparedRequest> watch(RequestContext context, ResponseStream<WatchPreparedResponse> stream) {
@@ -51,7 +71,7 @@ final class PreparedWatchers {
         return request -> {
             String group = request.getProducerGroup();
             try {
-                PreparedRules.checkLevel(node.state().image());
+                PreparedRules.checkLevel(state.image());
                 PreparedRules.checkGroup(group);
             } catch (Refusal refusal) {
                 stream.fail(refusal);
@@ -70,6 +90,20 @@ final class PreparedWatchers {
 
     private synchronized void remove(String group, Watcher watcher) {
         watchers.computeIfPresent(group, (name, some) -> some.remove(watcher) && some.isEmpty() ? null : some);
+    }
+
+    /** Whether clients watch at a node that no leader can reach. */
+    boolean areCutOff() {
+        return !watchers.isEmpty() && state.isCutOff();
+    }
+
+    void endCutOff() {
+        watchers.forEach((group, some) -> some.forEach(watcher -> {
+            remove(group, watcher);
+            watcher.fail(Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "use another node: this one cannot reach most of the others"));
+        }));
     }
 
     CompletableFuture<OfferQuestionsResponse> offer(OfferQuestionsRequest request) {
@@ -97,7 +131,7 @@ final class PreparedWatchers {
     private List<Watcher> permitted(String group, String topic) {
         Need need = Need.topic(Action.ACTION_PUBLISH, topic);
         List<Watcher> some = new ArrayList<>(watchers.getOrDefault(group, Set.of()));
-        some.removeIf(watcher -> !node.access().may(watcher.context.principal(), need));
+        some.removeIf(watcher -> !access.may(watcher.context.principal(), need));
         return some;
     }
 }

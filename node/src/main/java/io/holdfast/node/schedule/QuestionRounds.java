@@ -21,12 +21,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks about the prepared records of the partitions that this node leads. It offers a page of questions to one node after another, until
  * each has found a watcher. Partitions take turns, so the node holds the questions of only one. Rounds do not overlap.
  */
 final class QuestionRounds implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(QuestionRounds.class);
     private static final long ROUND_MS = 200;
     private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(2);
 
@@ -67,9 +70,13 @@ final class QuestionRounds implements AutoCloseable {
         }
         partitions.keySet().retainAll(topics.keySet());
         silent.clear();
-        // A step fails if its replica has closed. The next leader asks again.
         topics.forEach((replica, topic) -> round = round.thenComposeAsync(ok -> step(replica, topic), node.executor())
-                .exceptionally(closed -> null));
+                .exceptionally(failure -> {
+                    if (replica.schedule().leads()) { // otherwise the next leader asks
+                        LOG.warn("cannot ask about the prepared records of topic {}", topic, failure);
+                    }
+                    return null;
+                }));
     }
 
     private CompletableFuture<Void> step(PartitionReplica replica, String topic) {

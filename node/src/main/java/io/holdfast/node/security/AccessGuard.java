@@ -16,6 +16,7 @@ import io.holdfast.node.request.StreamOperation;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.RouteServiceGrpc;
+import io.holdfast.v1.ScheduleServiceGrpc;
 import io.holdfast.v1.SubjectServiceGrpc;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,7 @@ public final class AccessGuard {
             LogServiceGrpc.getReadStreamMethod(),
             RecordServiceGrpc.getFollowMethod(),
             RouteServiceGrpc.getWatchRoutesMethod(),
+            ScheduleServiceGrpc.getWatchPreparedMethod(),
             SubjectServiceGrpc.getSubscribeMethod());
 
     private final AccessTable table;

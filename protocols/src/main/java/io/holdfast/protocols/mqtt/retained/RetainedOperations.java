@@ -195,6 +195,9 @@ final class RetainedOperations {
                 || message.getRecord().getValue().isEmpty()) {
             throw Refusal.invalid("give each retained message a subject and a value");
         }
+        if (!message.getRecord().getPreparedBy().isEmpty()) {
+            throw Refusal.invalid("remove prepared_by: a retained message cannot be prepared");
+        }
         RetainedRow.Builder row = RetainedMessages.row(RecordConversion.toLog(message.getRecord(), WallClock.millis()));
         if (message.hasRetainTime()) {
             row.setRetainMs(Headers.millis(message.getRetainTime()));

@@ -1,7 +1,6 @@
-package io.holdfast.consensus.stream;
+package io.holdfast.consensus.component;
 
 import com.google.common.primitives.Bytes;
-import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.Arrays;
@@ -18,7 +17,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The decoded rows of one kind: those that are not on disk yet, and a few that were read last. Not thread-safe. */
-final class RowCache<K, V> {
+public final class RowCache<K, V> {
     private static final int READ_BYTES_MAX = 64 << 10;
     private static final int ENTRY_BYTES = 100;
     private static final byte[] ABSENT = {};
@@ -37,21 +36,21 @@ final class RowCache<K, V> {
     private long storingBytes;
 
     /** An absent row and an empty one are the same. */
-    record Codec<K, V>(
+    public record Codec<K, V>(
             Function<K, byte[]> key, Decoder<V> decoder, Function<V, byte[]> encoder, ToIntFunction<V> heapBytes) {}
 
-    interface Decoder<V> {
+    public interface Decoder<V> {
         V decode(byte[] row) throws IOException;
     }
 
-    RowCache(ComponentRows rows, char kind, Codec<K, V> codec) {
+    public RowCache(ComponentRows rows, char kind, Codec<K, V> codec) {
         this.rows = rows;
         this.kind = (byte) kind;
         this.codec = codec;
     }
 
     /** The caller must not change the row. */
-    V get(K key) throws IOException {
+    public V get(K key) throws IOException {
         V row = unstored(key);
         if (row == null) {
             row = read.get(key);
@@ -68,7 +67,7 @@ final class RowCache<K, V> {
     }
 
     /** The row, for a change before the next checkpoint. */
-    V change(K key) throws IOException {
+    public V change(K key) throws IOException {
         V row = changed.get(key);
         if (row == null) {
             row = storing.containsKey(key) ? storing.get(key) : takeRead(key);
@@ -79,14 +78,14 @@ final class RowCache<K, V> {
         return row;
     }
 
-    void delete(K key) throws IOException {
+    public void delete(K key) throws IOException {
         takeRead(key);
         V before = changed.put(key, codec.decoder.decode(ABSENT));
         changedBytes = Math.max(0, changedBytes - (before == null ? 0 : bytesOf(before))) + 2 * ENTRY_BYTES;
     }
 
     /** Counts memory by which a changed row has grown. */
-    void grown(int bytes) {
+    public void grown(int bytes) {
         changedBytes += bytes;
     }
 
@@ -114,7 +113,7 @@ final class RowCache<K, V> {
     }
 
     /** The first rows with a prefix, from a key on. Some can be empty. Fewer than {@code max} are all that there are. */
-    NavigableMap<byte[], V> scan(byte[] prefix, byte[] from, int max) throws IOException {
+    public NavigableMap<byte[], V> scan(byte[] prefix, byte[] from, int max) throws IOException {
         NavigableMap<byte[], V> found = new TreeMap<>(Arrays::compareUnsigned);
         rows.scan(rowKey(prefix), rowKey(from), (key, value) -> {
             found.put(Arrays.copyOfRange(key.array(), key.position() + 1, key.limit()), codec.decoder.decode(value));
@@ -134,7 +133,7 @@ final class RowCache<K, V> {
         return found;
     }
 
-    void store(Update checkpoint) {
+    public void store(Update checkpoint) {
         changed.forEach((key, row) -> {
             byte[] encoded = codec.encoder.apply(row);
             if (encoded.length == 0) {
@@ -149,16 +148,16 @@ final class RowCache<K, V> {
         changedBytes = 0;
     }
 
-    void checkpointStored() {
+    public void checkpointStored() {
         storing = Map.of();
         storingBytes = 0;
     }
 
-    long changedBytes() {
+    public long changedBytes() {
         return changedBytes;
     }
 
-    long heapBytes() {
+    public long heapBytes() {
         return changedBytes + storingBytes + readBytes;
     }
 }
