@@ -4,7 +4,7 @@
   <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.3.0</version></parent>
   <artifactId>holdfast-protocols</artifactId>
   <name>Holdfast protocols</name>
-  <description>Kafka, AMQP, STOMP, OpenWire, MQTT, NATS, NSQ and Google Pub/Sub. A node serves them if this jar is on its class path.</description>
+  <description>Kafka, AMQP, STOMP, OpenWire, MQTT, NATS, NSQ, RocketMQ and Google Pub/Sub. A node serves them if this jar is on its class path.</description>
 
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>
@@ -61,6 +61,7 @@
             <fuzz target="rabbitmq.stomp.FrameParserFuzzer"><arg value="-dict=${project.build.testOutputDirectory}/stomp-fuzz.dict"/></fuzz>
             <fuzz target="mqtt.wire.CodecFuzzer" covered="io.holdfast.**:io.netty.handler.codec.mqtt.**"/>
             <fuzz target="nsq.NsqCommandFuzzer"/>
+            <fuzz target="rocketmq.FrameFuzzer"/>
             <fuzz target="jms.SelectorFuzzer"/>
             <fuzz target="jms.openwire.OpenWireFuzzer" covered="io.holdfast.**:org.apache.activemq.**"/>
             <fuzz target="jms.amqp10.SectionsFuzzer" covered="io.holdfast.**:org.apache.qpid.**"/>

@@ -94,7 +94,7 @@ final class BatchCheck {
     private void checkLargest(MetadataImage image, MessageLimits topic, RecordBatch batch, int recordBytes) {
         boolean isSmall = batch.sizeInBytes() - RecordBatch.HEADER_BYTES <= topic.recordBytes();
         if (recordBytes <= topic.recordBytes() || !isSmall || !image.supports(FeatureLevel.SECOND)) {
-            checkRecord(topic, recordBytes);
+            topic.checkRecord(recordBytes);
         } else if (recordBytes > Reads.bytesMax(limits)) {
             throw tooLarge("split the record, or raise limits.read-size: decompressed, it has " + recordBytes
                     + " bytes, the limit is " + Math.max(Reads.bytesMax(limits), topic.recordBytes()));
@@ -103,14 +103,7 @@ final class BatchCheck {
 
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */
     void checkRecord(MetadataImage image, GroupId group, Principal sender, long bytes) {
-        checkRecord(limitsOf(image, group, sender), bytes);
-    }
-
-    private static void checkRecord(MessageLimits topic, long bytes) {
-        if (bytes > topic.recordBytes()) {
-            throw tooLarge("split the record: its key, value and headers have " + bytes + " bytes, the limit is "
-                    + topic.recordBytes());
-        }
+        limitsOf(image, group, sender).checkRecord(bytes);
     }
 
     /** Checks a batch that may come from a log, so that some of its records may be missing. */

@@ -35,6 +35,14 @@ public record MessageLimits(int recordBytes, int batchBytes) {
         return new MessageLimits(recordBytes + NewEntry.GROWTH_BYTES_MAX, batchBytes + NewEntry.GROWTH_BYTES_MAX);
     }
 
+    /** @throws Refusal if a record of this size is too large */
+    public void checkRecord(long bytes) {
+        if (bytes > recordBytes) {
+            throw BatchCheck.tooLarge("split the record: its key, value and headers have " + bytes
+                    + " bytes, the limit is " + recordBytes);
+        }
+    }
+
     /** A size up to which the topic accepts every batch, however many records it has. */
     public int messageBytes() {
         return Math.min(batchBytes, recordBytes + RecordBatch.LENGTH_OVERHEAD);

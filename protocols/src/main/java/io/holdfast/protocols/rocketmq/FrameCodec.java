@@ -71,7 +71,7 @@ final class FrameCodec {
     }
 
     /** @param frame has at least the {@link #headBytes}; the rest is the body */
-    static Frame decode(ByteBuf frame) {
+    static RocketMqFrame decode(ByteBuf frame) {
         int form = frame.skipBytes(Integer.BYTES).readByte();
         ByteBuf header = frame.readSlice(frame.readUnsignedMedium());
         ByteString body = ByteString.copyFrom(frame.nioBuffer());
@@ -93,7 +93,7 @@ final class FrameCodec {
         }
     }
 
-    private static Frame fromJson(JsonNode header, ByteString body) {
+    private static RocketMqFrame fromJson(JsonNode header, ByteString body) {
         if (!header.path("code").isInt()) {
             throw Refusal.invalid("write a code into the header");
         }
@@ -103,7 +103,7 @@ final class FrameCodec {
                 fields.put(field.getKey(), field.getValue().asText());
             }
         }
-        return new Frame(
+        return new RocketMqFrame(
                 header.path("code").asInt(),
                 header.path("opaque").asInt(),
                 header.path("flag").asInt(),
@@ -115,7 +115,7 @@ final class FrameCodec {
                 body);
     }
 
-    private static Frame fromBinary(ByteBuf header, ByteString body) {
+    private static RocketMqFrame fromBinary(ByteBuf header, ByteString body) {
         try {
             int code = header.readShort();
             int language = header.readUnsignedByte();
@@ -130,7 +130,7 @@ final class FrameCodec {
                         rest.readSlice(rest.readShort()).toString(UTF_8),
                         rest.readSlice(rest.readInt()).toString(UTF_8));
             }
-            return new Frame(
+            return new RocketMqFrame(
                     code,
                     opaque,
                     flags,
@@ -146,7 +146,7 @@ final class FrameCodec {
     }
 
     /** The result shares a large body. */
-    static ByteString encode(Frame frame) {
+    static ByteString encode(RocketMqFrame frame) {
         byte[] header = frame.isBinary() ? toBinary(frame) : toJson(frame);
         ByteBuffer head = ByteBuffer.allocate(PREFIX_BYTES + header.length)
                 .putInt(Integer.BYTES + header.length + frame.body().size())
@@ -155,7 +155,7 @@ final class FrameCodec {
         return UnsafeByteOperations.unsafeWrap(head.array()).concat(frame.body());
     }
 
-    private static byte[] toJson(Frame frame) {
+    private static byte[] toJson(RocketMqFrame frame) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator json = JSON.getFactory().createGenerator(bytes)) {
             json.writeStartObject();
@@ -179,7 +179,7 @@ final class FrameCodec {
         return bytes.toByteArray();
     }
 
-    private static byte[] toBinary(Frame frame) {
+    private static byte[] toBinary(RocketMqFrame frame) {
         ByteArrayDataOutput fields = ByteStreams.newDataOutput();
         frame.fields().forEach((name, value) -> {
             byte[] bytes = name.getBytes(UTF_8);

@@ -58,20 +58,22 @@ final class Heartbeats {
         return groups;
     }
 
-    private CompletableFuture<Response> heartbeat(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> heartbeat(RocketMqSession session, RocketMqFrame request) {
         JsonNode body = request.json();
         String clientId = body.path("clientID").asText("");
         session.connection().socket().identify(clientId, request.language());
+        session.heard(clientId, body.path("producerDataSet").findValuesAsText("groupName"));
         of(session).heard(clientId, body.path("consumerDataSet"));
         return Response.OK.now();
     }
 
-    private CompletableFuture<Response> unregister(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> unregister(RocketMqSession session, RocketMqFrame request) {
+        session.halfMessages().stopWatching(request.text("producerGroup", ""));
         return of(session).leave(request.text("consumerGroup", "")).thenApply(ok -> Response.OK);
     }
 
     /** A client that missed itself in the list would give up its queues. After an error it keeps them. */
-    private CompletableFuture<Response> list(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> list(RocketMqSession session, RocketMqFrame request) {
         List<String> ids = members.ids(session.connection(), RocketMqNames.group(request.text("consumerGroup")));
         if (ids.isEmpty()) {
             throw new RocketMqError(

@@ -8,12 +8,16 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32;
 
 /** The binary forms of messages and their properties. Stateless. */
 final class MessageCodec {
+    /** Leaves room for the properties that deliveries and retries add. */
+    static final int SENT_PROPERTIES_BYTES_MAX = 32_000;
+
     static final int PROPERTIES_BYTES_MAX = Short.MAX_VALUE;
 
     private static final int MAGIC = 0xDAA320A7;
@@ -66,6 +70,21 @@ final class MessageCodec {
         return UnsafeByteOperations.unsafeWrap(head.array())
                 .concat(message.body())
                 .concat(UnsafeByteOperations.unsafeWrap(tail.array()));
+    }
+
+    /** As in RocketMQ, a property without a name or a value does not exist. */
+    static Map<String, String> properties(String text) {
+        if (text.getBytes(UTF_8).length > SENT_PROPERTIES_BYTES_MAX) {
+            throw RocketMqError.illegalMessage("send at most " + SENT_PROPERTIES_BYTES_MAX + " bytes of properties");
+        }
+        Map<String, String> properties = new LinkedHashMap<>();
+        for (String pair : text.split("" + AFTER_VALUE, -1)) {
+            int end = pair.indexOf(AFTER_NAME);
+            if (end > 0 && end < pair.length() - 1) {
+                properties.put(pair.substring(0, end), pair.substring(end + 1));
+            }
+        }
+        return properties;
     }
 
     /** Leaves out the headers of other protocols that contain a separator, and the largest ones until the others fit. */

@@ -42,7 +42,7 @@ record Pull(
     /** An answer, and the messages in it. */
     record Page(Response response, List<RocketMqMessage> messages) {}
 
-    static Pull of(Frame request, MessageFilter filter) {
+    static Pull of(RocketMqFrame request, MessageFilter filter) {
         String topic = request.text("topic");
         int bytes = request.integer("maxMsgBytes", 0);
         return new Pull(

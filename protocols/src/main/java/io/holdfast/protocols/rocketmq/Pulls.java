@@ -28,7 +28,7 @@ record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Ret
         requests.add(LITE_PULL, this::pull);
     }
 
-    private CompletableFuture<Response> pull(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> pull(RocketMqSession session, RocketMqFrame request) {
         PulledPartition queue = offsets.ofGroup(session, request);
         Pull pull = Pull.of(request, filter(session, request));
         if (!queue.exists() && !RocketMqNames.isOfGroup(pull.topic())) {
@@ -52,7 +52,7 @@ record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Ret
         return Response.SENT.now();
     }
 
-    private static long heapBytes(Frame request) {
+    private static long heapBytes(RocketMqFrame request) {
         long bytes = PULL_BYTES + request.body().size() + 2L * request.remark().length();
         for (Map.Entry<String, String> field : request.fields().entrySet()) {
             bytes += FIELD_BYTES
@@ -62,7 +62,7 @@ record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Ret
     }
 
     /** Clients check tags again, because RocketMQ compares only their hashes. So only SQL has to wait for a heartbeat. */
-    private MessageFilter filter(RocketMqSession session, Frame request) {
+    private MessageFilter filter(RocketMqSession session, RocketMqFrame request) {
         String type = request.text("expressionType", MessageFilter.TAG);
         if ((request.integer("sysFlag") & HAS_FILTER) != 0) {
             return MessageFilter.parse(type, request.text("subscription", ""));

@@ -26,7 +26,7 @@ record QueueLocks(PullGroups groups) {
         requests.add(UNLOCK, this::unlock);
     }
 
-    private CompletableFuture<Response> lock(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> lock(RocketMqSession session, RocketMqFrame request) {
         JsonNode body = request.json();
         Map<PulledPartition, JsonNode> queues = queues(session, body);
         return groups.lock(session.context(), group(body), body.path("clientId").asText(""), queues.keySet(), DURATION)
@@ -38,7 +38,7 @@ record QueueLocks(PullGroups groups) {
                 });
     }
 
-    private CompletableFuture<Response> unlock(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> unlock(RocketMqSession session, RocketMqFrame request) {
         JsonNode body = request.json();
         return groups.unlock(
                         session.context(),

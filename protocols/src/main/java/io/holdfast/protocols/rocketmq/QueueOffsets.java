@@ -41,7 +41,7 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
     }
 
     /** The queue of a request that names a group. */
-    PulledPartition ofGroup(RocketMqSession session, Frame request) {
+    PulledPartition ofGroup(RocketMqSession session, RocketMqFrame request) {
         return groups.partition(
                 session.context(),
                 group(request),
@@ -49,12 +49,12 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
                 request.integer("queueId"));
     }
 
-    static String group(Frame request) {
+    static String group(RocketMqFrame request) {
         return RocketMqNames.group(request.text("consumerGroup"));
     }
 
     /** Clients of version 4 take each error for "no offset", and skip to the end of the queue. After a timeout they ask again. */
-    private CompletableFuture<Response> query(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> query(RocketMqSession session, RocketMqFrame request) {
         return FutureFailures.caught(() -> {
                     ofGroup(session, request);
                     return inQueue(
@@ -72,7 +72,7 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
                 });
     }
 
-    private static CompletableFuture<Response> firstOffset(PulledPartition queue, Frame request) {
+    private static CompletableFuture<Response> firstOffset(PulledPartition queue, RocketMqFrame request) {
         return request.text("setZeroIfNotFound", "").equals("false")
                 ? NO_OFFSET.now()
                 : start(queue)
@@ -81,7 +81,7 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
                                 (start, end) -> start == 0 && end <= YOUNG_MESSAGES_MAX ? answer(0) : NO_OFFSET);
     }
 
-    private CompletableFuture<Response> update(RocketMqSession session, Frame request) {
+    private CompletableFuture<Response> update(RocketMqSession session, RocketMqFrame request) {
         PulledPartition queue = ofGroup(session, request);
         if (!queue.exists() && !RocketMqNames.isOfGroup(request.text("topic"))) {
             throw noQueue(request);
@@ -90,14 +90,14 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
         return groups.flush(group(request)).thenApply(ok -> Response.OK);
     }
 
-    static RocketMqError noQueue(Frame request) {
+    static RocketMqError noQueue(RocketMqFrame request) {
         return new RocketMqError(
                 Response.TOPIC_NOT_EXIST,
                 "topic '" + request.text("topic") + "' has no queue " + request.integer("queueId"));
     }
 
     /** The first message from a time on, or with UPPER the last one up to that time. */
-    private static CompletableFuture<Response> search(PulledPartition queue, Frame request) {
+    private static CompletableFuture<Response> search(PulledPartition queue, RocketMqFrame request) {
         long ms = Longs.constrainToRange(request.number("timestamp"), 0, Timestamps.toMillis(Timestamps.MAX_VALUE) - 1);
         return request.text("boundaryType", "").equalsIgnoreCase("UPPER")
                 ? queue.offset(Start.newBuilder().setTime(Headers.timestamp(ms + 1)))
@@ -108,7 +108,9 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
 
     /** A queue that does not exist counts as empty. */
     private CompletableFuture<Response> inQueue(
-            RocketMqSession session, Frame request, Function<PulledPartition, CompletableFuture<Response>> question) {
+            RocketMqSession session,
+            RocketMqFrame request,
+            Function<PulledPartition, CompletableFuture<Response>> question) {
         Supplier<PulledPartition> find = () -> groups.partition(
                 session.context(), RocketMqNames.source(request.text("topic")), request.integer("queueId"));
         PulledPartition known = find.get();

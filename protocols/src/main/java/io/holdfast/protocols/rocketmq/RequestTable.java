@@ -12,14 +12,14 @@ final class RequestTable {
     /** Runs on the event loop, in the order of the requests, after the login. It may throw, and may complete on any thread. */
     @FunctionalInterface
     interface Handler {
-        CompletableFuture<Response> handle(RocketMqSession session, Frame request);
+        CompletableFuture<Response> handle(RocketMqSession session, RocketMqFrame request);
     }
 
     void add(int code, Handler handler) {
         Preconditions.checkState(handlers.put(code, handler) == null, "request %s has two handlers", code);
     }
 
-    CompletableFuture<Response> handle(RocketMqSession session, Frame request) {
+    CompletableFuture<Response> handle(RocketMqSession session, RocketMqFrame request) {
         Handler handler = handlers.get(request.code());
         if (handler == null) {
             throw RocketMqError.unsupported(feature(request.code()) + " (request " + request.code() + ")");

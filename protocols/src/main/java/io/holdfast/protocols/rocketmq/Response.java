@@ -30,6 +30,19 @@ record Response(int code, String remark, Map<String, String> fields, ByteString 
         return new Response(SUCCESS, "", Map.of(), ByteString.copyFromUtf8(body.toString()));
     }
 
+    /** The answer to a send. */
+    static Response receipt(String positionIds, int queue, long offset, String messageId) {
+        return of(Map.of(
+                "msgId",
+                positionIds,
+                "queueId",
+                Integer.toString(queue),
+                "queueOffset",
+                Long.toString(offset),
+                "transactionId",
+                messageId));
+    }
+
     static Response error(int code, String remark) {
         return new Response(code, remark, Map.of(), ByteString.EMPTY);
     }

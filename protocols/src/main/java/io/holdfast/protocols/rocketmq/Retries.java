@@ -28,7 +28,8 @@ record Retries(PullGroups groups, TopicConfig config) {
     }
 
     /** After an error, the client sends the whole message: see {@link #resend}. */
-    private CompletableFuture<Response> sendBack(RocketMqSession session, RequestContext context, Frame request) {
+    private CompletableFuture<Response> sendBack(
+            RocketMqSession session, RequestContext context, RocketMqFrame request) {
         String group = request.text("group");
         MessagePosition position = MessagePosition.of(request.number("offset"));
         String topic = position.isRetry() ? RocketMqNames.RETRY + group : request.text("originTopic");

@@ -8,7 +8,6 @@ import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.gateway.PullGroups;
-import io.holdfast.v1.TopicConfig;
 import java.util.Objects;
 
 /** Serves clients that speak the remoting protocol of RocketMQ, as their name server and as a broker. */
@@ -18,20 +17,31 @@ public final class RocketMqGateway implements CommandGateway {
     final RequestTable requests = new RequestTable();
     final GatewayMetrics metrics;
     final HostAndPort address;
-    private final OpenConnections<RocketMqSession> connections;
+    final GatewayContext core;
+    final ReplyRouter replies;
+    final OpenConnections<RocketMqSession> connections;
 
     public RocketMqGateway(GatewayContext gateway, PullGroups groups) {
+        core = gateway;
         metrics = gateway.newMetrics(NAME);
         address = HostAndPort.fromString(
                 Objects.requireNonNull(gateway.config().advertised().gateways().get(NAME)));
         connections = new OpenConnections<>(metrics.connections());
         Retries retries = new Retries(
                 groups,
-                TopicConfig.newBuilder()
-                        .setPartitions(1)
+                RocketMqTopics.config(1).toBuilder()
                         .setMaxMessageBytes(gateway.config().limits().topicBatchBytesMax())
                         .build());
         serveConsumers(gateway, groups, retries);
+        RocketMqTopics topics = new RocketMqTopics(gateway);
+        new Routes(gateway, topics).addTo(requests);
+        new AdminCalls(gateway, topics).addTo(requests);
+        new Sends(gateway, topics, retries, metrics).addTo(requests);
+        requests.add(
+                HalfMessages.DECIDE,
+                (session, request) -> session.halfMessages().decide(request));
+        replies = new ReplyRouter(metrics);
+        replies.addTo(requests);
     }
 
     private void serveConsumers(GatewayContext gateway, PullGroups groups, Retries retries) {
@@ -47,5 +57,11 @@ public final class RocketMqGateway implements CommandGateway {
     @Override
     public CommandConnection.Protocol connected(CommandConnection connection) {
         return connections.add(connection, new RocketMqSession(connection, this));
+    }
+
+    /** Consumers stay until the port closes. A producer loses its connection at its next send. */
+    @Override
+    public void drain() {
+        connections.drain(session -> {});
     }
 }

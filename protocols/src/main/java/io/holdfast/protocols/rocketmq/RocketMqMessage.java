@@ -23,9 +23,10 @@ import java.util.Objects;
 record RocketMqMessage(int flag, long bornMs, int reconsumeTimes, Map<String, String> properties, ByteString body) {
     static final String TAGS = "TAGS";
     static final String ID = "UNIQ_KEY";
+    static final String CLUSTER = "CLUSTER";
 
     private static final String KEYS = "KEYS";
-    private static final String CLUSTER = "CLUSTER";
+
     private static final String FLAG = HeaderNames.RESERVED_PREFIX + "rocketmq-flag";
     private static final String RECONSUME_TIMES = HeaderNames.RESERVED_PREFIX + "rocketmq-reconsume-times";
 
@@ -50,7 +51,7 @@ record RocketMqMessage(int flag, long bornMs, int reconsumeTimes, Map<String, St
                 case FLAG -> flag = Objects.requireNonNullElse(Ints.tryParse(value), 0);
                 case RECONSUME_TIMES -> reconsumeTimes = Objects.requireNonNullElse(Ints.tryParse(value), 0);
                 case HeaderNames.MESSAGE_ID -> properties.put(ID, value);
-                case HeaderNames.DELIVER_AT_MS -> {}
+                case HeaderNames.DELIVER_AT_MS, HeaderNames.PREPARED_BY, HeaderNames.PREPARED_AT_MS -> {}
                 default ->
                     properties.put(
                             name.startsWith(HeaderNames.ESCAPE_PREFIX)

@@ -7,12 +7,17 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.subject.router.PartitionPublisher;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** One connection: its login, and its requests, which are answered in any order. On the event loop, unless a method says otherwise. */
@@ -20,18 +25,28 @@ final class RocketMqSession implements CommandConnection.Protocol {
     /** Clients send heartbeats and refresh their routes every 30 seconds. */
     static final Duration IDLE_MAX = Duration.ofSeconds(120);
 
+    /** A client that takes no reply or question for so long loses its connection. */
+    static final Duration PUSH_WAIT_MAX = Duration.ofSeconds(10);
+
+    private static final int PUSHED_BYTES_MAX = 1 << 20;
     private static final String ACCESS_KEY = "AccessKey";
     private static final int EARLY_LOGIN_BYTES_MAX = 32 << 10;
 
     private final CommandConnection connection;
     private final RocketMqGateway gateway;
     private final byte[] storeHost;
+    private final PartitionPublisher publisher;
+    private final HalfMessages halfMessages;
+    private final AtomicLong pushedBytes = new AtomicLong();
+    private String replyAddress = "";
     private String accessKey = "";
     private long heardNanos = System.nanoTime();
 
     RocketMqSession(CommandConnection connection, RocketMqGateway gateway) {
         this.connection = connection;
         this.gateway = gateway;
+        publisher = new PartitionPublisher(gateway.core.subjects(), connection::context);
+        halfMessages = new HalfMessages(gateway.core, this);
         String host = gateway.address.getHost();
         byte[] address = new byte[Integer.BYTES];
         if (InetAddresses.isInetAddress(host)) {
@@ -60,8 +75,46 @@ final class RocketMqSession implements CommandConnection.Protocol {
         return storeHost;
     }
 
+    /** Any thread. */
+    PartitionPublisher publisher() {
+        return publisher;
+    }
+
+    HalfMessages halfMessages() {
+        return halfMessages;
+    }
+
+    boolean isDraining() {
+        return gateway.connections.isDraining();
+    }
+
+    /** Takes what a heartbeat says about the client's producers. */
+    void heard(String clientId, List<String> producerGroups) {
+        expectReplies(clientId);
+        producerGroups.forEach(halfMessages::watch);
+    }
+
+    /** Returns the address by which replies reach this connection. Any thread. */
+    String expectReplies(String clientId) {
+        if (clientId.length() > ReplyRouter.CLIENT_CHARACTERS_MAX) {
+            throw Refusal.invalid("use a client id of at most " + ReplyRouter.CLIENT_CHARACTERS_MAX + " characters");
+        }
+        String address = ReplyRouter.address(context().principal(), clientId);
+        connection.execute(() -> {
+            gateway.replies.add(address, this);
+            if (!address.equals(replyAddress)) {
+                gateway.replies.remove(replyAddress, this);
+            }
+            replyAddress = address;
+        });
+        return address;
+    }
+
     @Override
     public void opened() {
+        // If the process dies, the kernel then resets the connection. After a plain close, clients of version 4 wait
+        // for their timeout.
+        connection.socket().channel().config().setOption(ChannelOption.SO_LINGER, 0);
         connection.every(IDLE_MAX.dividedBy(12), () -> {
             if (connection.excusesSilence()) {
                 heardNanos = System.nanoTime();
@@ -82,14 +135,14 @@ final class RocketMqSession implements CommandConnection.Protocol {
             if (arrived.readableBytes() < size) {
                 return logsInBeforeBody(arrived) ? 0 : size;
             }
-            Frame frame = FrameCodec.decode(arrived.readSlice(size));
+            RocketMqFrame frame = FrameCodec.decode(arrived.readSlice(size));
             if (hasNewKey(frame)) {
                 logIn(frame, () -> handle(frame, size));
             } else {
                 handle(frame, size);
             }
         } catch (Refusal e) {
-            fail(Frame.oneWay(0, Map.of(), ByteString.EMPTY), e);
+            fail(RocketMqFrame.oneWay(0, Map.of(), ByteString.EMPTY), e);
         }
         return 0;
     }
@@ -101,7 +154,7 @@ final class RocketMqSession implements CommandConnection.Protocol {
             return false;
         }
         if (arrived.readableBytes() >= size) {
-            Frame head = FrameCodec.decode(arrived.slice(arrived.readerIndex(), size));
+            RocketMqFrame head = FrameCodec.decode(arrived.slice(arrived.readerIndex(), size));
             if (!hasNewKey(head)) {
                 return false;
             }
@@ -110,13 +163,13 @@ final class RocketMqSession implements CommandConnection.Protocol {
         return true;
     }
 
-    private boolean hasNewKey(Frame request) {
+    private boolean hasNewKey(RocketMqFrame request) {
         return connection.login().isRequired()
                 && !request.text(ACCESS_KEY, accessKey).equals(accessKey);
     }
 
     /** The signature cannot be checked, because the cluster stores only hashes. So the access key is the secret. */
-    private void logIn(Frame request, Runnable then) {
+    private void logIn(RocketMqFrame request, Runnable then) {
         accessKey = request.text(ACCESS_KEY);
         connection.logIn(Logins.authorization(null, accessKey), refusal -> {
             if (refusal == null) {
@@ -127,7 +180,7 @@ final class RocketMqSession implements CommandConnection.Protocol {
         });
     }
 
-    private void handle(Frame request, int bytes) {
+    private void handle(RocketMqFrame request, int bytes) {
         if (request.isResponse()) { // some clients answer one-way requests
             return;
         }
@@ -139,7 +192,7 @@ final class RocketMqSession implements CommandConnection.Protocol {
                 response.exceptionally(RocketMqError::response).thenAccept(result -> answer(request, result)), bytes);
     }
 
-    private void answer(Frame request, Response response) {
+    private void answer(RocketMqFrame request, Response response) {
         if (!request.isOneWay() && response.code() != Response.SENT.code()) {
             connection
                     .output()
@@ -148,7 +201,8 @@ final class RocketMqSession implements CommandConnection.Protocol {
     }
 
     /** Answers with messages, within the memory for responses: see {@link CommandConnection#deliverResult}. A handler returns the result. */
-    CompletableFuture<Response> deliver(Frame request, Function<RequestContext, CompletableFuture<Response>> calls) {
+    CompletableFuture<Response> deliver(
+            RocketMqFrame request, Function<RequestContext, CompletableFuture<Response>> calls) {
         return connection
                 .deliverResult(
                         calls,
@@ -162,12 +216,33 @@ final class RocketMqSession implements CommandConnection.Protocol {
         if (!connection.output().hasManyAnswers()) {
             connection
                     .output()
-                    .answer(FrameCodec.encode(Frame.oneWay(code, fields, ByteString.EMPTY))
+                    .answer(FrameCodec.encode(RocketMqFrame.oneWay(code, fields, ByteString.EMPTY))
                             .toByteArray());
         }
     }
 
-    private void fail(Frame request, Refusal why) {
+    /** Sends a one-way request with a message, when the client has read the earlier ones. Any thread. */
+    CompletableFuture<Void> push(int code, Map<String, String> fields, ByteString body) {
+        ByteString frame = FrameCodec.encode(RocketMqFrame.oneWay(code, fields, body));
+        pushedBytes.addAndGet(frame.size());
+        Future<?> eviction = connection.schedule(PUSH_WAIT_MAX, connection.output()::evict);
+        CompletableFuture<ByteString> encoded = CompletableFuture.completedFuture(frame);
+        return encoded.thenComposeAsync(
+                        ok -> connection.deliverResult(
+                                context -> encoded, ByteString::size, connection.output()::delivery),
+                        connection.loop())
+                .whenComplete((ok, failure) -> {
+                    eviction.cancel(false);
+                    pushedBytes.addAndGet(-frame.size());
+                });
+    }
+
+    /** Any thread. */
+    boolean hasRoomToPush() {
+        return pushedBytes.get() < PUSHED_BYTES_MAX;
+    }
+
+    private void fail(RocketMqFrame request, Refusal why) {
         gateway.metrics.errors().inc();
         connection
                 .output()
@@ -183,5 +258,8 @@ final class RocketMqSession implements CommandConnection.Protocol {
     }
 
     @Override
-    public void closed() {}
+    public void closed() {
+        halfMessages.close();
+        gateway.replies.remove(replyAddress, this);
+    }
 }

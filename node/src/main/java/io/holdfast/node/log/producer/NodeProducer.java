@@ -79,12 +79,12 @@ public final class NodeProducer {
         }
     }
 
-    void add(TopicRow home, PendingRecord message) {
+    void add(TopicRow home, PendingRecord... messages) {
         TopicWriter writer = writers.get(home.getTopicId());
         if (writer == null) {
             writer = writers.computeIfAbsent(home.getTopicId(), id -> new TopicWriter(home, resources));
         }
-        writer.add(message);
+        writer.add(messages);
     }
 
     void release(int messageBytes) {

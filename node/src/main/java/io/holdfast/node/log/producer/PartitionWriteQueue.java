@@ -57,17 +57,29 @@ final class PartitionWriteQueue {
         for (PendingRecord next = waiting.peek(); next != null && batch.size() < recordsMax; next = waiting.peek()) {
             bytesLeft -= next.bytesInBatch();
             elementsLeft -= 1 + next.record().headers().size();
-            if (!batch.isEmpty()
-                    && (bytesLeft < 0
-                            || elementsLeft < 0
-                            || next.isScheduled() != batch.get(0).isScheduled())) {
+            if (!batch.isEmpty() && (bytesLeft < 0 || elementsLeft < 0 || !next.isLike(batch.get(0)))) {
                 break;
             }
             batch.add(waiting.remove());
         }
+        leaveIncompleteSeries(batch);
         recordsMax = Math.min(ELEMENTS_MAX, 2 * recordsMax);
         passedOver = waiting.size();
         return batch;
+    }
+
+    /** Messages that belong together wait for the next batch, unless they alone fill this one. */
+    private void leaveIncompleteSeries(List<PendingRecord> batch) {
+        if (waiting.isEmpty() || !waiting.element().followsPrevious()) {
+            return;
+        }
+        int start = batch.size() - 1;
+        while (start > 0 && batch.get(start).followsPrevious()) {
+            start--;
+        }
+        while (start > 0 && batch.size() > start) {
+            waiting.addFirst(batch.remove(batch.size() - 1));
+        }
     }
 
     /** Takes the messages that waited already when a refused one left, as far as they are of its kind. Smaller ones stay: they may fit. */

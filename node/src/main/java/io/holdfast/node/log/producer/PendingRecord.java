@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param onResult called once, with the place or the error
  * @param isResultQuick whether {@code onResult} of a stored message neither blocks nor takes long, so that a thread of Raft may call it
  * @param ticket null if the failure of an earlier message does not concern this one
+ * @param placement null if the key chooses the partition, and the sender serves subscribers and bound queues itself
  */
 record PendingRecord(
         @Nullable Subject subject,
@@ -28,7 +29,24 @@ record PendingRecord(
         @Nullable Record scheduled,
         Consumer<PublishResult> onResult,
         boolean isResultQuick,
-        PublisherOrder.@Nullable Ticket ticket) {
+        PublisherOrder.@Nullable Ticket ticket,
+        @Nullable Placement placement) {
+    /**
+     * The partition that a client has chosen. The record counts as published to the topic, so it reaches subscribers from the log.
+     *
+     * @param followsPrevious whether it belongs into the same batch as the record before it
+     */
+    record Placement(int partition, boolean followsPrevious) {}
+
+    boolean followsPrevious() {
+        return placement != null && placement.followsPrevious;
+    }
+
+    /** Whether one batch can have both. */
+    boolean isLike(PendingRecord other) {
+        return isScheduled() == other.isScheduled() && (placement == null) == (other.placement == null);
+    }
+
     /** What chooses the partition. */
     byte[] key() {
         return PlacingKey.of(record.key(), subject);

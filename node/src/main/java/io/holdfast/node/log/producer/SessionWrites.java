@@ -3,12 +3,17 @@ package io.holdfast.node.log.producer;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.request.Errors;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -82,12 +87,7 @@ public final class SessionWrites {
             }
             throw refusal;
         }
-        Round mine;
-        synchronized (this) {
-            mine = round;
-            mine.open++;
-            bytes += size;
-        }
+        Round mine = begin(size);
         producer.add(
                 home,
                 new PendingRecord(
@@ -110,7 +110,58 @@ public final class SessionWrites {
                                             : Runnable::run);
                         },
                         isResultQuick,
-                        ticket));
+                        ticket,
+                        null));
+    }
+
+    /**
+     * Adds records for a partition that their client has chosen.
+     *
+     * @param sent the same records with their due times
+     * @return fails unless all are stored. It can complete on a thread of Raft
+     * @throws Refusal if the node stops, or has no memory left
+     */
+    public CompletableFuture<List<PublishResult>> addAll(
+            TopicRow topic, int partition, List<LogRecord> records, List<Record> sent) {
+        int size = records.stream().mapToInt(SessionWrites::size).sum();
+        producer.reserve(size, canWait);
+        Round mine = begin(size);
+        CompletableFuture<List<PublishResult>> stored = new CompletableFuture<>();
+        PublishResult[] results = new PublishResult[records.size()];
+        AtomicInteger open = new AtomicInteger(results.length);
+        PendingRecord[] pending = new PendingRecord[results.length];
+        for (int i = 0; i < pending.length; i++) {
+            int index = i;
+            Consumer<PublishResult> onResult = result -> {
+                (result.hasError() ? producer.notStored : producer.stored).inc();
+                results[index] = result;
+                if (result.hasError()) {
+                    stored.completeExceptionally(Errors.refusal(result.getError()));
+                }
+                if (open.decrementAndGet() == 0) {
+                    stored.complete(Arrays.asList(results));
+                    producer.release(size);
+                    ended(mine, size, ThreadPools.untilStopped(producer.resources.executor()));
+                }
+            };
+            Record scheduled = RecordConversion.isScheduled(sent.get(i)) ? sent.get(i) : null;
+            pending[i] = new PendingRecord(
+                    null,
+                    records.get(i),
+                    scheduled,
+                    onResult,
+                    true,
+                    null,
+                    new PendingRecord.Placement(partition, i > 0));
+        }
+        producer.add(topic, pending);
+        return stored;
+    }
+
+    private synchronized Round begin(int size) {
+        round.open++;
+        bytes += size;
+        return round;
     }
 
     /**
@@ -135,11 +186,7 @@ public final class SessionWrites {
         if (work.isDone()) {
             return;
         }
-        Round mine;
-        synchronized (this) {
-            mine = round;
-            mine.open++;
-        }
+        Round mine = begin(0);
         work.whenComplete((ok, failure) -> ended(mine, 0, Runnable::run));
     }
 

@@ -75,10 +75,14 @@ final class TopicWriter {
         this.keys = TopicKeys.of(topic);
     }
 
-    void add(PendingRecord message) {
+    /** @param messages for one partition */
+    void add(PendingRecord... messages) {
         PartitionWriteQueue fresh;
         synchronized (this) {
-            fresh = place(message);
+            fresh = place(messages[0]);
+            for (int i = 1; i < messages.length; i++) {
+                place(messages[i]);
+            }
         }
         if (fresh != null) {
             start(fresh);
@@ -87,7 +91,7 @@ final class TopicWriter {
 
     /** Returns the line if it is new. The caller must start it. */
     private @Nullable PartitionWriteQueue place(PendingRecord message) {
-        int partition = topic.getAssignmentsCount() == 1 ? 0 : keys.partition(message.key());
+        int partition = partition(message);
         PartitionWriteQueue known = lines.get(partition);
         if (known != null) {
             known.add(message);
@@ -98,6 +102,14 @@ final class TopicWriter {
         lines.put(partition, line);
         working++;
         return line;
+    }
+
+    private int partition(PendingRecord message) {
+        PendingRecord.Placement chosen = message.placement();
+        if (chosen != null) {
+            return chosen.partition();
+        }
+        return topic.getAssignmentsCount() == 1 ? 0 : keys.partition(message.key());
     }
 
     private void start(PartitionWriteQueue line) {
@@ -206,12 +218,13 @@ final class TopicWriter {
     }
 
     private void send(PartitionWriteQueue line, TopicRow row, List<PendingRecord> batch, long sinceNanos) {
+        boolean isRouted = batch.get(0).placement() == null;
         PublishRequest.Builder request = PublishRequest.newBuilder()
                 .setTopic(row.getName())
                 .setTopicId(row.getTopicId())
                 .setPartition(line.partition)
-                .setSkipLive(true);
-        if (TopicKeys.hasRanges(row)) {
+                .setSkipLive(isRouted);
+        if (isRouted && TopicKeys.hasRanges(row)) {
             request.setKeysVersion(row.getAssignments(line.partition).getKeysVersion());
         }
         List<LogRecord> records = batch.stream().map(PendingRecord::record).toList();

@@ -46,7 +46,7 @@ public final class TransactionSender {
             TopicRow topic, @Nullable Subject subject, LogRecord record, @Nullable Record scheduled) {
         CompletableFuture<PublishResult> result = new CompletableFuture<>();
         writers.computeIfAbsent(topic.getTopicId(), id -> new TopicWriter(topic, resources))
-                .add(new PendingRecord(subject, record, scheduled, result::complete, false, null));
+                .add(new PendingRecord(subject, record, scheduled, result::complete, false, null, null));
         return result;
     }
 

@@ -55,7 +55,12 @@ final class SessionAccess {
         }
     }
 
-    /** Like {@link #checkPublish}, without a refusal. */
+    /** @throws Refusal if the caller may not publish to the topic. No client may publish to a system topic */
+    void checkPublish(String topic) {
+        check("Publish", List.of(Need.topic(Action.ACTION_PUBLISH, topic)));
+    }
+
+    /** Like {@link #checkPublish(Subject, Home)}, without a refusal. */
     boolean mayPublish(Subject subject, @Nullable Home home) {
         if (!access.isEnforced()) {
             return true;

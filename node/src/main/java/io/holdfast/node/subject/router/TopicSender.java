@@ -11,6 +11,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,6 +41,10 @@ public final class TopicSender implements PausableSender {
         access.checkPublish(subject, home);
     }
 
+    void checkPublish(String topic) {
+        access.checkPublish(topic);
+    }
+
     public boolean mayPublish(Subject subject, @Nullable Home home) {
         return access.mayPublish(subject, home);
     }
@@ -63,6 +68,14 @@ public final class TopicSender implements PausableSender {
             boolean isResultQuick) {
         writes.add(topic, subject, record, scheduled, onResult, isResultQuick, null);
         pauses.forMemory(writes.room());
+    }
+
+    /** See {@link SessionWrites#addAll}. */
+    CompletableFuture<List<PublishResult>> storeAll(
+            TopicRow topic, int partition, List<LogRecord> records, List<Record> sent) {
+        CompletableFuture<List<PublishResult>> stored = writes.addAll(topic, partition, records, sent);
+        pauses.forMemory(writes.room());
+        return stored;
     }
 
     /** Delivers a message live, with this object as its sender. Returns false if no subscriber is interested. */

@@ -71,13 +71,55 @@ class TopicWriterTest {
                 null,
                 result -> assertThat(results.put(value, result)).isNull(),
                 areResultsQuick,
-                ticket));
+                ticket,
+                null));
+    }
+
+    private void addSeries(int partition, int records, int bytes) {
+        writer.add(IntStream.range(0, records)
+                .mapToObj(i -> new PendingRecord(
+                        null,
+                        new LogRecord(1, new byte[] {(byte) i}, new byte[bytes]),
+                        null,
+                        result -> {},
+                        false,
+                        null,
+                        new PendingRecord.Placement(partition, i > 0)))
+                .toArray(PendingRecord[]::new));
     }
 
     private Call onlyCall() {
         time.pass(Duration.ofNanos(NodeBatchSender.RETRY_NANOS));
         assertThat(log.calls).hasSize(1);
         return log.calls.remove(0);
+    }
+
+    @Test
+    void shouldKeepAChosenPartitionAndTheRecordsOfASeriesTogether() {
+        addSeries(2, 3, 100_000);
+        addSeries(2, 4, 100_000);
+        addSeries(2, 7, 100_000);
+        topic = topic(3);
+
+        for (int records : List.of(3, 4, 5, 2)) {
+            Call call = onlyCall();
+            assertThat(call.request().getPartition()).isEqualTo(2);
+            assertThat(call.request().hasKeysVersion()).isFalse();
+            assertThat(call.request().getRecordsCount()).isEqualTo(records);
+            log.answer(call);
+        }
+    }
+
+    @Test
+    void shouldLetSubscribersGetOnlyTheRecordsOfAChosenPartitionFromTheLog() {
+        add("orders.a", "1");
+        addSeries(0, 1, 1);
+
+        Call routed = onlyCall();
+        log.answer(routed);
+
+        assertThat(routed.request().getSkipLive()).isTrue();
+        assertThat(onlyCall().request().getSkipLive()).isFalse();
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param isBinary whether the header has the binary form instead of JSON
  * @param version of the sender's program, as RocketMQ numbers them
  */
-record Frame(
+record RocketMqFrame(
         int code,
         int opaque,
         int flags,
@@ -32,12 +32,12 @@ record Frame(
     private static final int RESPONSE = 1;
     private static final int ONE_WAY = 2;
 
-    static Frame oneWay(int code, Map<String, String> fields, ByteString body) {
-        return new Frame(code, 0, ONE_WAY, false, LANGUAGE, VERSION, "", fields, body);
+    static RocketMqFrame oneWay(int code, Map<String, String> fields, ByteString body) {
+        return new RocketMqFrame(code, 0, ONE_WAY, false, LANGUAGE, VERSION, "", fields, body);
     }
 
-    Frame answer(Response response) {
-        return new Frame(
+    RocketMqFrame answer(Response response) {
+        return new RocketMqFrame(
                 response.code(),
                 opaque,
                 RESPONSE,

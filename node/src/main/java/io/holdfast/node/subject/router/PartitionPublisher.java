@@ -1,0 +1,75 @@
+package io.holdfast.node.subject.router;
+
+import io.holdfast.consensus.metadata.SchemaTopic;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.log.UserIdRules;
+import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.WallClock;
+import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes for a connection whose client chooses partitions, but neither batches nor numbers its messages. The permissions and limits are
+ * those of the call Publish. The records share the batches of the node, and keep their order in each partition. Any thread; no method blocks.
+ */
+public final class PartitionPublisher {
+    private final Router router;
+    private final Supplier<RequestContext> contexts;
+    private final TopicSender sender;
+
+    /** @param contexts as for {@link Router#open} */
+    public PartitionPublisher(Router router, Supplier<RequestContext> contexts) {
+        this.router = router;
+        this.contexts = contexts;
+        sender = new TopicSender(router, contexts);
+    }
+
+    /**
+     * Stores the records next to each other, if one batch has room for them.
+     *
+     * @return fails unless all are stored. It can complete on a thread of Raft, so what follows must be quick
+     * @throws Refusal if none is stored
+     */
+    public CompletableFuture<List<PublishResult>> publish(String topic, int partition, List<Record> records) {
+        sender.checkPublish(topic);
+        TopicRow row = router.node.state().topic(topic);
+        SchemaTopic.checkOther(row);
+        GroupId group = router.node.state().group(row, partition);
+        MessageLimits limits =
+                MessageLimits.of(row.getConfig(), router.node.config().limits());
+        Principal user = contexts.get().principal();
+        long nowMs = WallClock.millis();
+        List<Record> checked = new ArrayList<>(records.size());
+        List<LogRecord> stored = new ArrayList<>(records.size());
+        for (Record sent : records) {
+            Record record = UserIdRules.apply(sent, user);
+            LogRecord log = RecordConversion.toLog(record, nowMs);
+            long bytes = log.sizeInBytes();
+            limits.checkRecord(bytes);
+            sender.count((int) bytes);
+            checked.add(record);
+            stored.add(log);
+        }
+        return sender.storeAll(row, group.partition(), stored, checked);
+    }
+
+    /** Null if the client may publish now. Otherwise its connection reads nothing until the future completes. */
+    public @Nullable CompletableFuture<Void> pause() {
+        return sender.pause();
+    }
+
+    /** Completes when all records so far have their results. */
+    public CompletableFuture<Void> stored() {
+        return sender.stored();
+    }
+}

@@ -1,0 +1,73 @@
+package io.holdfast.protocols.rocketmq;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.TopicView;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.CreateTopicRequest;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.TopicConfig;
+import io.holdfast.v1.TopicServiceGrpc;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Finds and creates topics by the names that clients use. Any thread. */
+record RocketMqTopics(GatewayContext gateway) {
+    /** A producer takes its route for a topic that has none. */
+    static final String TEMPLATE = "TBW102";
+
+    static final int QUEUES = 4;
+
+    private static final long RETAIN_HOURS = 72;
+
+    /** Leaves room for the properties of the largest body. */
+    private static final int RECORD_BYTES_MAX = SendRequest.BODY_BYTES_MAX + (128 << 10);
+
+    static TopicConfig config(int partitions) {
+        return TopicConfig.newBuilder()
+                .setPartitions(partitions)
+                .setRetainFor(
+                        com.google.protobuf.Duration.newBuilder().setSeconds(TimeUnit.HOURS.toSeconds(RETAIN_HOURS)))
+                .setMaxMessageBytes(RECORD_BYTES_MAX)
+                .build();
+    }
+
+    /** Whether the name has a route, but no topic. */
+    static boolean isReserved(String name) {
+        return name.equals(TEMPLATE) || name.equals(RocketMqNames.CLUSTER) || name.equals(ReplyRouter.TOPIC);
+    }
+
+    /** By the current metadata. Fails if the topic does not exist. */
+    CompletableFuture<TopicView> get(RequestContext context, String name) {
+        return gateway.catalog().refreshed().thenApply(ok -> {
+            TopicView topic = gateway.catalog().topic(context, RocketMqNames.topic(name));
+            if (topic == null) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, "create the topic " + name + ": it does not exist");
+            }
+            return topic;
+        });
+    }
+
+    /** The same, but creates a missing topic. */
+    CompletableFuture<TopicView> ensure(RequestContext context, String name, int queues) {
+        if (isReserved(name)) {
+            throw new RocketMqError(Response.NO_PERMISSION, "use another topic: " + name + " is reserved");
+        }
+        CreateTopicRequest create = CreateTopicRequest.newBuilder()
+                .setName(RocketMqNames.topic(name))
+                .setConfig(config(RocketMqNames.isOfGroup(name) ? 1 : queues))
+                .build();
+        return get(context, name)
+                .exceptionallyComposeAsync(
+                        failure -> {
+                            RocketMqError.throwUnless(ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, failure);
+                            return RocketMqError.ignoring(
+                                            ErrorReason.ERROR_REASON_TOPIC_EXISTS,
+                                            gateway.operations()
+                                                    .call(context, TopicServiceGrpc.getCreateTopicMethod(), create))
+                                    .thenCompose(ok -> get(context, name));
+                        },
+                        gateway.executor());
+    }
+}
