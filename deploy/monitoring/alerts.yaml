@@ -102,6 +102,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} coordinates a transaction that began more than five minutes ago"
           description: "See: holdfast transaction list --active. Readers of its partitions wait until it ends."
+      - alert: HoldfastPreparedRecordUndecided
+        expr: holdfast_prepared_oldest_seconds > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has a prepared record that has waited for a decision for more than five minutes"
+          description: "holdfast doctor names the topic and the producer group. Start or repair a checker of that group."
       - alert: HoldfastDeadLetters
         expr: sum by (topic, group) (holdfast_group_dead_letters) > 0
         for: 5m

@@ -68,7 +68,7 @@ final class InputOptions {
             converter = Arguments.Separator.class,
             paramLabel = "TEXT",
             description = "Text that separates the message id from the rest of each line. The topic needs a"
-                    + " --dedup-window.")
+                    + " --dedup-window, unless you use --prepare.")
     @Nullable
     String idSeparator;
 

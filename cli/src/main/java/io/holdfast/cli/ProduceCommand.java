@@ -8,6 +8,7 @@ import io.holdfast.cli.input.RecordInput.Entry;
 import io.holdfast.cli.schema.EncodeOptions;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
@@ -23,7 +24,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,6 +119,14 @@ final class ProduceCommand implements Callable<Integer> {
     @Nullable
     Instant deliverAt;
 
+    @Option(
+            names = "--prepare",
+            paramLabel = "GROUP",
+            description = "Prepare the records for this producer group, and print the id and the message id of each."
+                    + " They are added to the topic only when they are committed. See holdfast schedule.")
+    @Nullable
+    String producerGroup;
+
     @Mixin
     BatchOptions batch = new BatchOptions();
 
@@ -137,6 +148,8 @@ final class ProduceCommand implements Callable<Integer> {
     private final Progress progress = new Progress();
     private long sent;
     private long bytes;
+    /** Why a callback could not print. */
+    private volatile @Nullable OutputException unprinted;
 
     @Override
     public Integer call() throws IOException {
@@ -152,7 +165,7 @@ final class ProduceCommand implements Callable<Integer> {
         IOException unreadable = null;
         try (InputStream in = file == null ? System.in : TextFile.open(file);
                 HoldfastClient client = connect.connect()) {
-            if (input.idSeparator != null) {
+            if (input.idSeparator != null && producerGroup == null) {
                 checkDedupWindow(client);
             }
             try (Producer producer = client.newProducer(settings)) {
@@ -173,6 +186,7 @@ final class ProduceCommand implements Callable<Integer> {
                 seconds,
                 bytes / 1e6 / seconds));
         failures.report().forEach(Output::error);
+        checkPrinted();
         if (unreadable != null) {
             throw unreadable;
         }
@@ -189,6 +203,10 @@ final class ProduceCommand implements Callable<Integer> {
         }
         if (delay != null && deliverAt != null) {
             throw new ParameterException(spec.commandLine(), "give --delay or --deliver-at, not both");
+        }
+        if (producerGroup != null && (delay != null || deliverAt != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "remove --delay and --deliver-at: a prepared record is added at its commit");
         }
     }
 
@@ -228,8 +246,34 @@ final class ProduceCommand implements Callable<Integer> {
     }
 
     private void send(long line, ProducerRecord record, Producer producer) {
-        producer.send(record).whenComplete((position, failure) -> {
+        checkPrinted();
+        if (producerGroup == null) {
+            count(line, producer.send(record), position -> {});
+        } else { // a line of JSON can have the time for which its record was once scheduled
+            count(line, producer.prepare(producerGroup, without(HeaderNames.DELIVER_AT_MS, record)), this::print);
+        }
+    }
+
+    private void print(PreparedRecord prepared) {
+        try {
+            progress.clear();
+            Output.line(prepared.id() + " " + prepared.messageId());
+        } catch (OutputException e) {
+            unprinted = e;
+        }
+    }
+
+    private void checkPrinted() {
+        OutputException failure = unprinted;
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private <T> void count(long line, CompletableFuture<T> result, Consumer<T> onSuccess) {
+        result.whenComplete((stored, failure) -> {
             if (failure == null) {
+                onSuccess.accept(stored);
                 acknowledged.incrementAndGet();
             } else {
                 failures.add(

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import io.holdfast.client.TransactionSettings;
 import io.holdfast.testing.EmbeddedNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,5 +139,39 @@ class TransactionCommandTest {
             assertThat(run.code()).isEqualTo(1);
             assertThat(run.err()).contains("'nothing'").hasLineCount(1);
         }
+    }
+
+    @Test
+    void shouldPrepareRecordsAndKeepTheFirstDecision() {
+        run(0, "", "topic create sales --partitions 1");
+        List<String> ids = run(0, "m1:book\nm2:pen\n", "produce sales --prepare shop --id-separator :")
+                .lines()
+                .filter(line -> line.matches("\\S+ m[12]")) // the node logs to the same output
+                .sorted(Comparator.comparing(line -> line.endsWith(" m2")))
+                .toList();
+
+        assertThat(run(0, "", "consume sales")).doesNotContain("book");
+        CommandRun timed = CommandRun.of("schedule", "list", "sales", "-a", node.address());
+        assertThat(timed.out()).asString(UTF_8).doesNotContain("book");
+        assertThat(timed.err()).contains("add --prepared");
+        assertThat(run(0, "", "schedule list sales --prepared -n 1"))
+                .containsPattern("m1 +shop +\\S+ +- +book\n1 of 2 prepared records");
+
+        run(1, "", "schedule commit sales " + ids.get(1) + "-other");
+        run(0, "", "schedule commit sales " + ids.get(0));
+        run(0, "", "schedule commit sales " + ids.get(0));
+        run(0, "", "schedule rollback sales " + ids.get(1));
+        run(1, "", "schedule rollback sales " + ids.get(0));
+        run(1, "", "schedule commit sales " + ids.get(1));
+        run(2, "ink", "produce sales --prepare shop --delay 1s");
+
+        assertThat(run(0, "", "consume sales").lines()).containsOnlyOnce("book").doesNotContain("pen");
+    }
+
+    private static String run(int code, String input, String command) {
+        CommandRun run =
+                CommandRun.withInput(input.getBytes(UTF_8), (command + " -a " + node.address()).split(" ", -1));
+        assertThat(run.code()).as(command + ": " + run.err()).isEqualTo(code);
+        return new String(run.out(), UTF_8);
     }
 }

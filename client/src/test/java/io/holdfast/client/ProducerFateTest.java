@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -12,6 +13,7 @@ import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishStreamRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,38 @@ class ProducerFateTest {
                 .setCorrelationId(request.getCorrelationId())
                 .setStored(BatchStored.newBuilder().setRecordCount(1))
                 .build());
+    }
+
+    @Test
+    void shouldNotLetAnOlderNodePublishAPreparedRecord() {
+        node.publish = (request, to) -> {
+            if (!request.getScheduled()) {
+                store(request, to);
+                return;
+            }
+            to.onNext(PublishStreamResponse.newBuilder()
+                    .setCorrelationId(request.getCorrelationId())
+                    .setError(ScriptedNode.error(ErrorReason.INVALID_REQUEST, WriteOutcome.NOT_APPLIED).toBuilder()
+                            .setMessage("set the header holdfast-deliver-at-ms of each record in a scheduled batch"))
+                    .build());
+        };
+        Producer producer = client.newProducer();
+        ProducerRecord record = ProducerRecord.of("t", null, new byte[1]);
+
+        assertThatThrownBy(() -> producer.prepare("shop", record).join()).hasMessageContaining("upgrade the nodes");
+        assertThatThrownBy(() -> producer.prepare("shop", record.withDeliverAt(Instant.EPOCH))
+                        .join())
+                .hasMessageContaining("no delivery time");
+    }
+
+    @Test
+    void shouldFailAPrepareThatGetsNoScheduleId() {
+        node.publish = ProducerFateTest::store;
+
+        assertThatThrownBy(() -> client.newProducer()
+                        .prepare("shop", ProducerRecord.of("t", null, null))
+                        .join())
+                .hasMessageContaining("begin again with a new message id");
     }
 
     @Test

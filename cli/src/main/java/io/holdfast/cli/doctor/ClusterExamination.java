@@ -24,6 +24,7 @@ import io.holdfast.client.Replication;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -94,10 +95,14 @@ final class ClusterExamination {
         new MirrorExamination(findings).run(topics, mirrors);
         boolean listsClients = new ClientExamination(client.connections(), findings).run();
         queueGroups(mirrors, listsClients);
-        consumerGroups(mirrors, listsClients ? client.cluster().backlogs("").groups() : List.of());
-        new TransactionExamination(
-                        findings, client.cluster().describe().answered().now())
-                .run(client.transactions());
+        Set<String> readOnly = mirrors.stream()
+                .filter(MirrorStatus::isReadOnly)
+                .map(one -> one.topic().name())
+                .collect(Collectors.toSet());
+        consumerGroups(readOnly, listsClients ? client.cluster().backlogs("").groups() : List.of());
+        Instant now = client.cluster().describe().answered().now();
+        new TransactionExamination(findings, now).run(client.transactions());
+        new PreparedExamination(findings, now).run(client.schedules(), readOnly);
         Visibility visibility = Visibility.of(client);
         if (!visibility.isComplete()) {
             findings.warning(
@@ -414,11 +419,7 @@ final class ClusterExamination {
         }
     }
 
-    private void consumerGroups(List<MirrorStatus> mirrors, List<GroupBacklogs.Backlog> backlogs) throws IOException {
-        Set<String> readOnly = mirrors.stream()
-                .filter(MirrorStatus::isReadOnly)
-                .map(one -> one.topic().name())
-                .collect(Collectors.toSet());
+    private void consumerGroups(Set<String> readOnly, List<GroupBacklogs.Backlog> backlogs) throws IOException {
         Map<String, List<GroupBacklogs.Backlog>> byGroup = backlogs.stream()
                 .filter(one -> !one.isQueue())
                 .collect(Collectors.groupingBy(GroupBacklogs.Backlog::group));

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Examines a cluster: nodes, their connections, leaders, replicas, disks, clocks, the engine, groups and"
-                    + " transactions.",
+            "Examines a cluster: nodes, their connections, leaders, replicas, disks, clocks, the engine, groups,"
+                    + " transactions and prepared records.",
             "With --config it examines this machine before a node is started on it: settings, data directory, disk,"
                     + " ports and limits. Prints each problem and what to do about it. Exit code 1 if there is a"
                     + " problem."
