@@ -5,6 +5,7 @@ import { isReadOnly, mirrorAttention } from './mirrors.js';
 
 const DISK_USED_MAX = 0.85;
 const NAMES_MAX = 3;
+const PREPARED_SECONDS_MAX = 300;
 
 /**
  * What an operator should look at, worst first.
@@ -13,6 +14,7 @@ const NAMES_MAX = 3;
  * @param {object} what.cluster
  * @param {import('./engine.js').Status} what.engine
  * @param {object[]} what.backlogs of all groups
+ * @param {object[]} what.scheduled the topics with scheduled or prepared records
  * @param {object[]} what.consumerGroups
  * @param {object[]} what.queueGroups
  * @param {object[]} what.topics
@@ -20,10 +22,11 @@ const NAMES_MAX = 3;
  * @param {import('./history.js').History} what.history
  * @returns {{isBad: boolean, text: string, advice: string, link?: string}[]}
  */
-export function attention({ cluster, engine, backlogs, consumerGroups, queueGroups, topics, stalled, history }) {
+export function attention({ cluster, engine, backlogs, scheduled, consumerGroups, queueGroups, topics, stalled, history }) {
   const mirrors = new Set(topics.filter(isReadOnly).map((topic) => topic.name));
   const found = [...nodes(cluster), ...disks(history), ...partitions(cluster), ...engineAttention(engine), ...parked(backlogs),
     ...mirrorAttention(topics), ...stalled.map(stall), ...stalledMembers(backlogs, consumerGroups),
+    ...undecided(scheduled.filter((one) => !mirrors.has(one.topic)), cluster.facts.now),
     ...deadLetters(backlogs), ...idle(backlogs.filter((one) => !mirrors.has(one.topic)), consumerGroups), ...paused(backlogs, queueGroups)];
   return found.sort((a, b) => Number(b.isBad) - Number(a.isBad));
 }
@@ -156,6 +159,14 @@ function parked(backlogs) {
   return each(backlogs.filter((one) => Number(one.parked) > 0), queueName, (one) => ({
     text: `${queueTitle(one)} has ${counted(one.parked, 'parked record')}.`, advice, link: queueLink(one),
   }), (number, all) => ({ text: `${number} queue groups have parked records: ${all}.`, advice, link: '#/queues' }));
+}
+
+function undecided(scheduled, now) {
+  const advice = 'Start or repair a checker of the producer group, or decide the records yourself.';
+  const age = (one) => (Date.parse(now) - Date.parse(one.oldestPrepareTime)) / 1000;
+  return each(scheduled.filter((one) => one.oldestPrepareTime && age(one) > PREPARED_SECONDS_MAX), (one) => one.topic, (one) => ({
+    text: `A prepared record of ${one.topic} has waited ${duration(age(one))} for a decision.`, advice, link: `#/schedule/${one.topic}`,
+  }), (number, all) => ({ text: `${number} topics have old prepared records: ${all}.`, advice, link: '#/schedule' }));
 }
 
 function deadLetters(backlogs) {

@@ -17,6 +17,7 @@ export default function open(page) {
   let cluster;
   let engine;
   let backlogs = [];
+  let scheduled = [];
   let stalled = [];
   let events = [];
   let consumerGroups = [];
@@ -32,6 +33,9 @@ export default function open(page) {
   page.every(10, async (signal) => {
     ({ connections: stalled } = await get('/v1/connections', { stalledFor: `${STALLED_SECONDS}s`, pageSize: ATTENTION_SHOWN }, signal));
   });
+  page.every(30, async (signal) => {
+    ({ scheduled } = await get('/v1/backlogs', { withScheduled: true, pageSize: 1 }, signal));
+  });
   // These can be long in a large cluster.
   page.every(30, async (signal) => {
     [{ events }, consumerGroups, queueGroups, topics] = await Promise.all([get('/v1/cluster/events', {}, signal),
@@ -40,7 +44,7 @@ export default function open(page) {
 
   page.show(() => (cluster ? html`
     <h1>Overview</h1>
-    ${summary(attention({ cluster, engine, backlogs, consumerGroups, queueGroups, topics, stalled, history }))}
+    ${summary(attention({ cluster, engine, backlogs, scheduled, consumerGroups, queueGroups, topics, stalled, history }))}
     <section class="figures" aria-label="Now">
       ${figure('Records written', perSecond(history.sum('append_records_per_second')))}
       ${figure('Bytes written', `${bytes(history.sum('append_bytes_per_second'))}/s`)}

@@ -100,6 +100,8 @@ class ConsoleCommandsIT extends HealthyCluster {
                 action("groups/NAME", "Move", PLAN + ", Move", "to", "@1"),
                 action("groups/NAME", "Delete", "Delete"),
                 action("schedule/NAME", "Cancel", "Cancel the record"),
+                action("schedule/NAME", "Commit", "Commit the record"),
+                action("schedule/NAME", "Roll back", "Roll back the record"),
                 action("access", "Create a user", "Create", "name", "@NAME", "role", "readers"),
                 action(
                         "access",
@@ -167,6 +169,12 @@ class ConsoleCommandsIT extends HealthyCluster {
             }
             producer.send(ProducerRecord.of(name, null, new byte[1])
                     .withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
+            if (action.page.startsWith("schedule/")) {
+                producer.prepare(
+                                "shop",
+                                ProducerRecord.of(name, null, new byte[1]).withMessageId("-it's 1"))
+                        .join();
+            }
         }
         if (action.page.startsWith("groups/")) {
             try (GroupConsumer member = client.newGroupConsumer(GroupConsumerSettings.of(name, name))) {
@@ -222,7 +230,8 @@ class ConsoleCommandsIT extends HealthyCluster {
     private static String state(String name) {
         return String.join(
                         "\n",
-                        orMissing(() -> client.topics().get(name).config() + records(name) + " scheduled "
+                        orMissing(() -> client.topics().get(name).config() + records(name) + " prepared "
+                                + client.schedules().listPrepared(name, "", 1).totalRecords() + " scheduled "
                                 + holdfast(List.of("schedule", "list", "--", name))
                                         .lines()
                                         .count()),

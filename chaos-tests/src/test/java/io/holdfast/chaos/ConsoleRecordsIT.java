@@ -199,12 +199,15 @@ class ConsoleRecordsIT extends HealthyCluster {
                 producer.send(new ProducerRecord("reminders", partition, null, bytes("wake up"), List.of(), 0)
                         .withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
             }
+            producer.prepare("<b>shop</b>", ProducerRecord.of("reminders", null, bytes("sold")))
+                    .join();
         }
 
         browser.go("schedule");
         browser.see("reminders");
-        assertThat(browser.texts("tbody td")).containsExactly("reminders", "2");
+        assertThat(browser.texts("tbody td")).hasSize(4).startsWith("reminders", "3", "1");
         browser.click("reminders");
         browser.see("wake up");
+        browser.see("<b>shop</b>");
     }
 }
