@@ -19,9 +19,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/protocols/http.md, docs/guide/transactions.md and docs/protocols/pubsub.md, in their order, with one node. */
+/** Runs the commands of docs/protocols/http.md, docs/guide/transactions.md, docs/guide/prepared.md and docs/protocols/pubsub.md, in their order, with one node. */
 class HttpExamplesTest {
     private static final Pattern TOKEN = Pattern.compile("\"leaseToken\":\"([^\"]+)\"");
+    private static final Pattern SCHEDULE_ID = Pattern.compile("\"scheduleId\":\"([^\"]+)\"");
     private static final Pattern TRANSACTION = Pattern.compile("\"(?:transaction|next)\":(\\{[^}]+})");
 
     @BeforeAll
@@ -34,8 +35,11 @@ class HttpExamplesTest {
     @Test
     void shouldRunTheExamples(@TempDir Path data) throws Exception {
         List<String> lines = Files.readAllLines(Path.of("..", "docs", "protocols/http.md"));
-        List<String> examples = Stream.concat(
-                        lines.stream(), Files.readAllLines(Path.of("..", "docs", "guide/transactions.md")).stream())
+        List<String> examples = Stream.of(
+                        lines,
+                        Files.readAllLines(Path.of("..", "docs", "guide/transactions.md")),
+                        Files.readAllLines(Path.of("..", "docs", "guide/prepared.md")))
+                .flatMap(List::stream)
                 .filter(line -> line.startsWith("    curl ") && line.contains("localhost:7402"))
                 .map(String::trim)
                 .toList();
@@ -44,17 +48,21 @@ class HttpExamplesTest {
         try (Node node = OneNode.start(data, host)) {
             assertThat(node.address()).contains(host);
             String token = "";
+            String scheduleId = "";
             String transaction = "";
             for (String example : examples) {
                 String answer = run(
                         example.replace("localhost", host)
                                 .replace("TOKEN", token)
+                                .replace("SCHEDULE_ID", scheduleId)
                                 .replace("TRANSACTION", transaction)
                                 .replace("curl ", "curl -sS --fail-with-body "),
                         example.contains(" -N "));
                 assertThat(answer).as(example).doesNotContain("\"error\"");
                 Matcher leased = TOKEN.matcher(answer);
                 token = leased.find() ? leased.group(1) : token;
+                Matcher scheduled = SCHEDULE_ID.matcher(answer);
+                scheduleId = scheduled.find() ? scheduled.group(1) : scheduleId;
                 Matcher next = TRANSACTION.matcher(answer);
                 transaction = next.find() ? next.group(1) : transaction;
             }

@@ -1,6 +1,7 @@
 package io.holdfast.testing;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.PreparedOutcome;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ReceivedRecord;
@@ -28,6 +29,12 @@ public abstract class SnippetContext {
     protected byte[] invoice(ReceivedRecord order) {
         note(order);
         return value;
+    }
+
+    protected void saveOrder(String messageId) {}
+
+    protected PreparedOutcome outcomeOf(String messageId) {
+        return PreparedOutcome.UNKNOWN;
     }
 
     protected void note(Object record) {

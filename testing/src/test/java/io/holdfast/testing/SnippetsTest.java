@@ -54,6 +54,7 @@ class SnippetsTest {
             client.topics().create("orders", 1, 1);
             client.topics().create("invoices", 1, 1);
             assertThat(run("docs/guide/transactions.md", node)).isEqualTo(3);
+            assertThat(run("docs/guide/prepared.md", node)).isEqualTo(2);
         }
     }
 
