@@ -6,7 +6,7 @@ import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.record.DeclaredNames;
 import java.util.Optional;
 
-/** Translates the names of topics and groups. A name that RocketMQ forbids causes a {@link Refusal}. */
+/** Translates the names of topics and groups. They have no dots, so the % after a namespace stands for one: shop%jobs is shop.jobs. A name that RocketMQ forbids causes a {@link Refusal}. */
 final class RocketMqNames {
     static final String CLUSTER = "DefaultCluster";
     static final String RETRY = "%RETRY%";
@@ -36,14 +36,20 @@ final class RocketMqNames {
             throw Refusal.invalid(
                     "name a " + kind + " with 1 to " + charactersMax + " of the characters a-z A-Z 0-9 _ - % |");
         }
-        return DeclaredNames.topic(DeclaredNames.ROOT, name);
+        return escaped(name);
+    }
+
+    private static String escaped(String name) {
+        int prefix = isOfGroup(name) ? name.indexOf('%', 1) + 1 : 0;
+        return DeclaredNames.topic(
+                DeclaredNames.ROOT,
+                name.substring(0, prefix) + name.substring(prefix).replace('%', '.'));
     }
 
     /** Reverses {@link #topic}. Empty if no client of RocketMQ can name the topic. */
     static Optional<String> shown(String stored) {
-        return Optional.of(DeclaredNames.queue(stored).name())
-                .filter(name -> VALID.matchesAllOf(name)
-                        && DeclaredNames.topic(DeclaredNames.ROOT, name).equals(stored));
+        return Optional.of(DeclaredNames.queue(stored).name().replace('.', '%'))
+                .filter(name -> VALID.matchesAllOf(name) && escaped(name).equals(stored));
     }
 
     /** A client's topic, with the group that it belongs to. */
