@@ -7,6 +7,11 @@ import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.router.Router;
+import io.holdfast.v1.CreateTopicRequest;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.TopicConfig;
+import io.holdfast.v1.TopicServiceGrpc;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -46,6 +51,20 @@ public class GatewayContext {
     /** The topics and nodes of the cluster. */
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Creates a topic at its first use. One that the caller can see needs no permission. */
+    public CompletableFuture<Void> createIfAbsent(RequestContext context, String topic, TopicConfig config) {
+        return catalog.find(context, topic) != null
+                ? CompletableFuture.completedFuture(null)
+                : operations.callUnless(
+                        ErrorReason.ERROR_REASON_TOPIC_EXISTS,
+                        context,
+                        TopicServiceGrpc.getCreateTopicMethod(),
+                        CreateTopicRequest.newBuilder()
+                                .setName(topic)
+                                .setConfig(config)
+                                .build());
     }
 
     /** Publishes to subjects, and subscribes to them. */

@@ -6,11 +6,18 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.ApiRegistry;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Operation;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.StreamOperation;
 import io.holdfast.node.security.AccessGuard;
 import io.holdfast.node.server.FieldCheck;
+import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.LookupOffsetsRequest;
+import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +87,38 @@ public final class GatewayOperations {
     /** Makes a call with one response. Every failure is one of the future. */
     public <Q, R> CompletableFuture<R> call(RequestContext context, MethodDescriptor<Q, R> method, Q request) {
         return FutureFailures.caught(() -> unary(method).run(context, request));
+    }
+
+    /** Like {@link #call}, but takes the refusal that says that the change is already made as a success. */
+    public <Q> CompletableFuture<Void> callUnless(
+            ErrorReason done, RequestContext context, MethodDescriptor<Q, ?> method, Q request) {
+        return CompletableFuture.allOf(call(context, method, request)).exceptionally(failure -> {
+            Refusal refusal = Errors.refusal(failure);
+            if (refusal.reason() != done) {
+                throw refusal;
+            }
+            return null;
+        });
+    }
+
+    /** The offset of each partition at a start. Fails if one partition fails. */
+    public CompletableFuture<List<Long>> offsets(
+            RequestContext context, List<TopicPartition> partitions, Start.Builder at) {
+        LookupOffsetsRequest lookup = LookupOffsetsRequest.newBuilder()
+                .setAt(at)
+                .addAllPartitions(partitions)
+                .build();
+        return call(context, LogServiceGrpc.getLookupOffsetsMethod(), lookup)
+                .thenApply(response -> response.getOffsetsList().stream()
+                        .map(GatewayOperations::offset)
+                        .toList());
+    }
+
+    private static long offset(PartitionOffset found) {
+        if (found.hasError()) {
+            throw Errors.refusal(found.getError());
+        }
+        return found.getOffset();
     }
 
     /**

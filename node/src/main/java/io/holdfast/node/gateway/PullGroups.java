@@ -3,15 +3,12 @@ package io.holdfast.node.gateway;
 import io.holdfast.node.consumer.ForwardedGroups;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.CreateTopicRequest;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicPartition;
-import io.holdfast.v1.TopicServiceGrpc;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -76,7 +73,7 @@ public final class PullGroups {
                 .build();
         return gateway.operations()
                 .admit(context)
-                .thenCompose(ok -> create(owner, target.topic, config))
+                .thenCompose(ok -> gateway.createIfAbsent(owner, target.topic, config))
                 .thenComposeAsync(
                         ok -> gateway.operations().call(owner, LogServiceGrpc.getPublishMethod(), request),
                         gateway.executor())
@@ -86,22 +83,6 @@ public final class PullGroups {
                         throw Errors.refusal(result.getError());
                     }
                     return result;
-                });
-    }
-
-    private CompletableFuture<Void> create(RequestContext owner, String topic, TopicConfig config) {
-        if (gateway.catalog().find(owner, topic) != null) {
-            return CompletableFuture.completedFuture(null);
-        }
-        CreateTopicRequest request =
-                CreateTopicRequest.newBuilder().setName(topic).setConfig(config).build();
-        return gateway.operations()
-                .call(owner, TopicServiceGrpc.getCreateTopicMethod(), request)
-                .handle((created, failure) -> {
-                    if (failure != null && Errors.refusal(failure).reason() != ErrorReason.ERROR_REASON_TOPIC_EXISTS) {
-                        throw Errors.refusal(failure);
-                    }
-                    return null;
                 });
     }
 

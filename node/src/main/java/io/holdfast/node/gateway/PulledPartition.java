@@ -2,15 +2,13 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.consumer.ForwardedGroups;
-import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.LogServiceGrpc;
-import io.holdfast.v1.LookupOffsetsRequest;
-import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -80,20 +78,9 @@ public final class PulledPartition {
     }
 
     public CompletableFuture<Long> offset(Start.Builder at) {
-        return CompletableFuture.completedFuture(LookupOffsetsRequest.newBuilder()
-                        .setAt(at)
-                        .addPartitions(partition)
-                        .build())
-                .thenComposeAsync(
-                        lookup -> gateway.operations().call(context, LogServiceGrpc.getLookupOffsetsMethod(), lookup),
-                        gateway.executor())
-                .thenApply(response -> {
-                    PartitionOffset found = response.getOffsets(0);
-                    if (found.hasError()) {
-                        throw Errors.refusal(found.getError());
-                    }
-                    return found.getOffset();
-                });
+        return CompletableFuture.completedFuture(List.of(partition))
+                .thenComposeAsync(one -> gateway.operations().offsets(context, one, at), gateway.executor())
+                .thenApply(offsets -> offsets.get(0));
     }
 
     /** See {@link ForwardedGroups#commitLater}. Has no effect unless the partition {@link #exists}. */

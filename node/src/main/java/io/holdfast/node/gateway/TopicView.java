@@ -61,6 +61,12 @@ public final class TopicView {
         return state.health().of(MetadataImage.group(row, partition)).inSync();
     }
 
+    /** Whether no majority of a partition's replicas answers this node. */
+    public boolean isUnreachable(int partition) {
+        PartitionView view = has(partition) ? partition(partition) : null;
+        return view != null && 2 * view.down().size() >= view.replicas().size();
+    }
+
     private PartitionView partition(int partition) {
         PartitionAssignment assignment = row.getAssignments(partition);
         List<Integer> replicas = assignment.getReplicaNodesList();

@@ -10,7 +10,6 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.CreateQueueGroupRequest;
-import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
@@ -21,7 +20,6 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicConfig;
-import io.holdfast.v1.TopicServiceGrpc;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,9 +53,7 @@ record NsqTopics(GatewayContext gateway, NsqActivity activity) {
     }
 
     CompletableFuture<Void> createTopic(RequestContext context, String topic) {
-        if (gateway.catalog().find(context, topic) != null) {
-            return CompletableFuture.completedFuture(null);
-        }
+
         TopicConfig.Builder config = TopicConfig.newBuilder()
                 .setPartitions(1)
                 .setSettled(SettledRetention.SETTLED_RETENTION_INTEREST)
@@ -65,16 +61,7 @@ record NsqTopics(GatewayContext gateway, NsqActivity activity) {
         if (isEphemeral(topic)) {
             config.setEphemeral(true).setRetainBytes(EPHEMERAL_BYTES_MAX);
         }
-        return unless(
-                ErrorReason.ERROR_REASON_TOPIC_EXISTS,
-                gateway.operations()
-                        .call(
-                                context,
-                                TopicServiceGrpc.getCreateTopicMethod(),
-                                CreateTopicRequest.newBuilder()
-                                        .setName(topic)
-                                        .setConfig(config)
-                                        .build()));
+        return gateway.createIfAbsent(context, topic, config.build());
     }
 
     /** The first channel gets the backlog, and so do all that are created at the same time. Later ones start at the end. */
@@ -94,17 +81,16 @@ record NsqTopics(GatewayContext gateway, NsqActivity activity) {
                     if (isEphemeral(channel)) {
                         config.setEphemeral(true).setBacklogMax(EPHEMERAL_MESSAGES_MAX);
                     }
-                    return unless(
-                            ErrorReason.ERROR_REASON_GROUP_EXISTS,
-                            gateway.operations()
-                                    .call(
-                                            context,
-                                            QueueGroupServiceGrpc.getCreateQueueGroupMethod(),
-                                            CreateQueueGroupRequest.newBuilder()
-                                                    .setTopic(topic)
-                                                    .setName(channel)
-                                                    .setConfig(config)
-                                                    .build()));
+                    return gateway.operations()
+                            .callUnless(
+                                    ErrorReason.ERROR_REASON_GROUP_EXISTS,
+                                    context,
+                                    QueueGroupServiceGrpc.getCreateQueueGroupMethod(),
+                                    CreateQueueGroupRequest.newBuilder()
+                                            .setTopic(topic)
+                                            .setName(channel)
+                                            .setConfig(config)
+                                            .build());
                 });
     }
 
@@ -112,15 +98,6 @@ record NsqTopics(GatewayContext gateway, NsqActivity activity) {
     long groupId(RequestContext context, String topic, String channel) {
         QueueGroup group = gateway.catalog().findGroup(context, topic, channel);
         return group == null ? 0 : group.getGroupId();
-    }
-
-    private static CompletableFuture<Void> unless(ErrorReason exists, CompletableFuture<?> created) {
-        return CompletableFuture.allOf(created).exceptionally(failure -> {
-            if (Errors.refusal(failure).reason() != exists) {
-                throw Errors.refusal(failure);
-            }
-            return null;
-        });
     }
 
     /** Stores the messages as one batch. */

@@ -9,14 +9,11 @@ import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
-import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.DeleteConsumerGroupRequest;
 import io.holdfast.v1.DeleteTopicRequest;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.LogServiceGrpc;
-import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicPartition;
@@ -28,6 +25,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Creates, describes and deletes topics and groups. A tool sends each change to all brokers, so a repeated one succeeds. */
 record AdminCalls(GatewayContext gateway, RocketMqTopics topics) {
@@ -120,21 +118,13 @@ record AdminCalls(GatewayContext gateway, RocketMqTopics topics) {
     }
 
     private CompletableFuture<List<Long>> offsets(RequestContext context, TopicView topic, Start.Builder at) {
-        LookupOffsetsRequest.Builder lookup = LookupOffsetsRequest.newBuilder().setAt(at);
-        for (int partition = 0; partition < topic.partitionCount(); partition++) {
-            lookup.addPartitions(
-                    TopicPartition.newBuilder().setTopic(topic.name()).setPartition(partition));
-        }
-        return gateway.operations()
-                .call(context, LogServiceGrpc.getLookupOffsetsMethod(), lookup.build())
-                .thenApply(response -> response.getOffsetsList().stream()
-                        .map(found -> {
-                            if (found.hasError()) {
-                                throw Errors.refusal(found.getError());
-                            }
-                            return found.getOffset();
-                        })
-                        .toList());
+        List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
+                .mapToObj(partition -> TopicPartition.newBuilder()
+                        .setTopic(topic.name())
+                        .setPartition(partition)
+                        .build())
+                .toList();
+        return gateway.operations().offsets(context, partitions, at);
     }
 
     /** The keys of this table are objects, so it is not standard JSON. */
@@ -175,9 +165,13 @@ record AdminCalls(GatewayContext gateway, RocketMqTopics topics) {
         DeleteTopicRequest delete = DeleteTopicRequest.newBuilder()
                 .setName(RocketMqNames.topic(request.text("topic")))
                 .build();
-        return RocketMqError.ignoring(
-                ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND,
-                gateway.operations().call(context, TopicServiceGrpc.getDeleteTopicMethod(), delete));
+        return gateway.operations()
+                .callUnless(
+                        ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND,
+                        context,
+                        TopicServiceGrpc.getDeleteTopicMethod(),
+                        delete)
+                .thenApply(ok -> Response.OK);
     }
 
     /** A group begins with its first consumer, and has the settings of its consumers. */
@@ -197,10 +191,13 @@ record AdminCalls(GatewayContext gateway, RocketMqTopics topics) {
                 .build();
         // Version 5 has renamed the field.
         return Boolean.parseBoolean(request.text("cleanOffset", request.text("removeOffset", "")))
-                ? RocketMqError.ignoring(
-                        ErrorReason.ERROR_REASON_GROUP_NOT_FOUND,
-                        gateway.operations()
-                                .call(context, ConsumerGroupServiceGrpc.getDeleteConsumerGroupMethod(), delete))
+                ? gateway.operations()
+                        .callUnless(
+                                ErrorReason.ERROR_REASON_GROUP_NOT_FOUND,
+                                context,
+                                ConsumerGroupServiceGrpc.getDeleteConsumerGroupMethod(),
+                                delete)
+                        .thenApply(ok -> Response.OK)
                 : Response.OK.now();
     }
 }

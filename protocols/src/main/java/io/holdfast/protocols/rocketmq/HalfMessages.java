@@ -18,10 +18,10 @@ import io.holdfast.v1.ScheduleServiceGrpc;
 import io.holdfast.v1.ScheduledRecord;
 import io.holdfast.v1.WatchPreparedRequest;
 import io.holdfast.v1.WatchPreparedResponse;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ final class HalfMessages {
 
     private final GatewayContext gateway;
     private final RocketMqSession session;
-    private final Map<String, Watch> watches = new HashMap<>();
+    private final Map<String, Watch> watches = new ConcurrentHashMap<>();
 
     HalfMessages(GatewayContext gateway, RocketMqSession session) {
         this.gateway = gateway;
@@ -108,6 +108,17 @@ final class HalfMessages {
             case UNKNOWN -> CompletableFuture.completedFuture(null);
             default -> throw Refusal.invalid("set commitOrRollback to 0, 8 or 12");
         };
+    }
+
+    /** For a half message that may come before the heartbeat of its group. Any thread. */
+    void expectQuestions(String group) {
+        if (watches.containsKey(group)) {
+            return;
+        }
+        if (watches.size() >= GROUPS_MAX) {
+            throw RocketMqError.illegalMessage("use at most " + GROUPS_MAX + " producer groups in one client");
+        }
+        session.connection().execute(() -> watch(group));
     }
 
     /** If the watch ends, the next heartbeat starts it again. */

@@ -70,6 +70,11 @@ final class ReplyRouter {
                 Map.entry("bornHost", NO_HOST),
                 Map.entry("storeHost", NO_HOST));
         metrics.published(session.connection(), 1);
+        session.publisher().count(reply.body().size());
+        CompletableFuture<Void> pause = session.publisher().pause();
+        if (pause != null) {
+            session.connection().pauseUntil(pause);
+        }
         return caller.push(PUSH, fields, reply.body()).thenApply(ok -> {
             metrics.delivered(caller.connection(), 1);
             return Response.receipt("0", 0, 0, reply.properties().getOrDefault(RocketMqMessage.ID, ""));

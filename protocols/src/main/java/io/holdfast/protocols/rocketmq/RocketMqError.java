@@ -3,8 +3,6 @@ package io.holdfast.protocols.rocketmq;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
-import io.holdfast.v1.ErrorReason;
-import java.util.concurrent.CompletableFuture;
 
 /** Ends a request with a response code that no {@link Refusal} stands for. */
 final class RocketMqError extends RuntimeException {
@@ -23,21 +21,6 @@ final class RocketMqError extends RuntimeException {
 
     static RocketMqError unsupported(String feature) {
         return new RocketMqError(Response.NOT_SUPPORTED, "Holdfast does not support " + feature);
-    }
-
-    /** Takes one refusal of a call as a success. */
-    static CompletableFuture<Response> ignoring(ErrorReason reason, CompletableFuture<?> call) {
-        return call.thenApply(ok -> Response.OK).exceptionally(failure -> {
-            throwUnless(reason, failure);
-            return Response.OK;
-        });
-    }
-
-    static void throwUnless(ErrorReason reason, Throwable failure) {
-        Refusal refusal = Errors.refusal(failure);
-        if (refusal.reason() != reason) {
-            throw refusal;
-        }
     }
 
     static Response response(Throwable failure) {

@@ -28,6 +28,9 @@ final class RocketMqSession implements CommandConnection.Protocol {
     /** A client that takes no reply or question for so long loses its connection. */
     static final Duration PUSH_WAIT_MAX = Duration.ofSeconds(10);
 
+    /** A reset discards what the kernel has not sent yet. */
+    private static final Duration RECEIPTS_TIME = Duration.ofMillis(100);
+
     private static final int PUSHED_BYTES_MAX = 1 << 20;
     private static final String ACCESS_KEY = "AccessKey";
     private static final int EARLY_LOGIN_BYTES_MAX = 32 << 10;
@@ -240,6 +243,14 @@ final class RocketMqSession implements CommandConnection.Protocol {
     /** Any thread. */
     boolean hasRoomToPush() {
         return pushedBytes.get() < PUSHED_BYTES_MAX;
+    }
+
+    /** The client then repeats its unanswered sends at another broker. */
+    void resetAfterReceipts() {
+        publisher
+                .stored()
+                .thenRun(() ->
+                        connection.after(RECEIPTS_TIME, connection.socket().channel()::close));
     }
 
     private void fail(RocketMqFrame request, Refusal why) {

@@ -4,10 +4,8 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicConfig;
-import io.holdfast.v1.TopicServiceGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -54,20 +52,11 @@ record RocketMqTopics(GatewayContext gateway) {
         if (isReserved(name)) {
             throw new RocketMqError(Response.NO_PERMISSION, "use another topic: " + name + " is reserved");
         }
-        CreateTopicRequest create = CreateTopicRequest.newBuilder()
-                .setName(RocketMqNames.topic(name))
-                .setConfig(config(RocketMqNames.isOfGroup(name) ? 1 : queues))
-                .build();
-        return get(context, name)
-                .exceptionallyComposeAsync(
-                        failure -> {
-                            RocketMqError.throwUnless(ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, failure);
-                            return RocketMqError.ignoring(
-                                            ErrorReason.ERROR_REASON_TOPIC_EXISTS,
-                                            gateway.operations()
-                                                    .call(context, TopicServiceGrpc.getCreateTopicMethod(), create))
-                                    .thenCompose(ok -> get(context, name));
-                        },
-                        gateway.executor());
+        String stored = RocketMqNames.topic(name);
+        TopicConfig config = config(RocketMqNames.isOfGroup(name) ? 1 : queues);
+        return gateway.catalog()
+                .refreshed()
+                .thenComposeAsync(ok -> gateway.createIfAbsent(context, stored, config), gateway.executor())
+                .thenCompose(ok -> get(context, name));
     }
 }

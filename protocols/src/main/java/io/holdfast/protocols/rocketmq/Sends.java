@@ -30,7 +30,7 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
         PartitionPublisher publisher = session.publisher();
         if (session
                 .isDraining()) { // an asynchronous send is repeated after a broken connection, but not after an error
-            publisher.stored().thenRun(session.connection().socket().channel()::close);
+            session.resetAfterReceipts();
             return Response.SENT.now();
         }
         if (request.topic().startsWith(RocketMqNames.RETRY)) {
@@ -81,12 +81,15 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
         } else if (queue < 0) {
             queue = ThreadLocalRandom.current().nextInt(topic.partitionCount());
         }
+        if (gateway.catalog().isCutOff() && topic.isUnreachable(queue)) {
+            throw new RocketMqError(Response.SYSTEM_ERROR, "use another broker: this node cannot reach a majority");
+        }
+        if (isHalf) {
+            session.halfMessages().expectQuestions(first.getPreparedBy());
+        }
         CompletableFuture<List<PublishResult>> stored = session.publisher().publish(topic.name(), queue, records);
         metrics.published(session.connection(), records.size());
-        if (isHalf) {
-            String group = first.getPreparedBy();
-            session.connection().execute(() -> session.halfMessages().watch(group));
-        }
+
         String id = first.getMessageId();
         return stored.thenApply(
                 results -> isHalf ? session.halfMessages().receipt(results.get(0), id) : receipt(session, results, id));

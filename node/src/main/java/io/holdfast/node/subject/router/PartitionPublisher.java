@@ -63,6 +63,11 @@ public final class PartitionPublisher {
         return sender.storeAll(row, group.partition(), stored, checked);
     }
 
+    /** Counts a message that is not stored for the rate limits of the user. */
+    public void count(int messageBytes) {
+        sender.count(messageBytes);
+    }
+
     /** Null if the client may publish now. Otherwise its connection reads nothing until the future completes. */
     public @Nullable CompletableFuture<Void> pause() {
         return sender.pause();
