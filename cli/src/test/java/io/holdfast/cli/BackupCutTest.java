@@ -9,8 +9,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.cli.backup.DisturbedBackup;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.Binding;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.ExchangeMessage;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
@@ -32,9 +35,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -141,6 +146,69 @@ class BackupCutTest {
         assertThat(values.stream().map(Integer::valueOf).sorted().toList())
                 .isNotEmpty()
                 .isEqualTo(IntStream.range(0, values.size()).boxed().toList());
+    }
+
+    @Test
+    void shouldHaveEachPreparedRecordOnceWhileProducersDecide() {
+        client.topics().create("orders", 1, 1);
+        PreparedOrders orders = new PreparedOrders(client, "orders");
+        AtomicInteger next = new AtomicInteger();
+        AtomicReference<PreparedRecord> last = new AtomicReference<>(orders.prepare("0"));
+        backUpDuring(
+                () -> client.schedules().commit(last.getAndSet(orders.prepare("" + next.incrementAndGet()))),
+                () -> client.schedules().rollBack(orders.prepare("void " + UUID.randomUUID())));
+
+        restore(folder);
+
+        List<String> undecided = orders.undecided().stream()
+                .filter(one -> !one.startsWith("void"))
+                .toList();
+        assertThat(undecided).isNotEmpty();
+        List<String> all =
+                Stream.concat(orders.committed().stream(), undecided.stream()).toList();
+        assertThat(all)
+                .isEqualTo(
+                        IntStream.range(0, all.size()).mapToObj(String::valueOf).toList());
+    }
+
+    @Test
+    void shouldRestorePreparedRecordsAtATimeAndUnderAnotherName() throws Exception {
+        client.topics().create("orders", 1, 1);
+        PreparedOrders orders = new PreparedOrders(client, "orders");
+        PreparedRecord early = orders.prepare("committed before");
+        PreparedRecord late = orders.prepare("committed after");
+        orders.prepare("in both");
+        backUp(folder);
+        client.schedules().commit(early);
+        orders.prepare("between");
+        Instant at = Instant.now();
+        await(() -> System.currentTimeMillis() > at.toEpochMilli());
+        client.schedules().commit(late);
+        PreparedRecord lost = orders.prepare("too late");
+        backUp(folder);
+
+        CommandRun.output(
+                "backup",
+                "restore",
+                folder.toString(),
+                "--at",
+                at.toString(),
+                "--topic",
+                "orders=then",
+                "-a",
+                node.address());
+
+        PreparedOrders then = new PreparedOrders(client, "then");
+        assertThat(then.undecided()).containsExactly("committed after", "in both", "between");
+        assertThat(then.prepare("new").id()).startsWith(lost.id().replaceFirst("\\d+$", ""));
+        assertThatThrownBy(() -> client.schedules().commit("then", lost.id(), lost.messageId()))
+                .isInstanceOfSatisfying(
+                        HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.SCHEDULE_NOT_FOUND));
+        assertThatThrownBy(() -> client.schedules().rollBack("then", lost.id(), lost.messageId()))
+                .isInstanceOf(HoldfastException.class);
+        client.schedules().commit("then", late.id(), late.messageId());
+        assertThat(then.committed()).containsExactly("committed before", "committed after");
+        assertThat(then.undecided()).containsExactly("in both", "between", "new");
     }
 
     @Test

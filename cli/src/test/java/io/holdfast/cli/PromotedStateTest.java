@@ -2,13 +2,17 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.cli.mirror.DisturbedPromotion;
 import io.holdfast.client.Binding;
 import io.holdfast.client.CancelResult;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueDeclaration;
@@ -18,6 +22,7 @@ import io.holdfast.node.Node;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -240,6 +245,47 @@ class PromotedStateTest {
 
         assertThat(standby.retained()).containsExactly("door open", "lamp newer", "own stays");
         assertThat(standby.client.schedules().cancel("ticks", List.of(id))).allMatch(CancelResult::isCancelled);
+    }
+
+    @Test
+    void shouldHaveEachPreparedRecordOnceAfterAForcedPromotionAndTheWayBack(@TempDir Path folder) throws Exception {
+        main.client.topics().create("orders", 1, 1);
+        PreparedOrders there = new PreparedOrders(main.client, "orders");
+        PreparedOrders here = new PreparedOrders(standby.client, "orders");
+        PreparedRecord copied = there.prepare("commit copied");
+        PreparedRecord lost = there.prepare("commit lost");
+        PreparedRecord open = there.prepare("open");
+        standby.mirror(main, "orders", () -> {
+            if (standby.end("orders") == 0 && here.undecided().size() == 3) {
+                main.client.schedules().commit(copied);
+            }
+            return standby.end("orders") == 1;
+        });
+        main.client.schedules().commit(lost);
+        there.prepare("never copied");
+        assertThatThrownBy(() -> standby.client.schedules().commit(open))
+                .isInstanceOfSatisfying(
+                        HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.TOPIC_READ_ONLY));
+        String from = " --from " + main.node.address();
+        assertThat(CommandRun.of(("mirror verify orders --wait 1ms -a " + standby.node.address() + from).split(" "))
+                        .out())
+                .asString(UTF_8)
+                .contains("prepared record");
+
+        standby.run("mirror promote orders --force");
+
+        assertThat(here.undecided()).containsExactly("commit lost", "open");
+        standby.client.schedules().commit(lost);
+        Path saved = folder.resolve("diverged.json");
+        main.run("mirror demote orders --save " + saved + " --from " + standby.node.address());
+        assertThat(Files.readAllLines(saved)).singleElement().asString().contains("never copied");
+        standby.run("produce orders --input json " + saved);
+        main.takeOver(standby, "orders");
+        assertThat(here.undecided()).isEmpty();
+        assertThat(there.undecided()).containsExactly("open", "never copied");
+        standby.takeOver(main, "orders");
+        standby.client.schedules().commit(open);
+        assertThat(here.committed()).containsExactly("commit copied", "commit lost", "open");
     }
 
     @Test

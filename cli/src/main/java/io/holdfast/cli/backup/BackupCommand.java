@@ -183,7 +183,7 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             description = {
                 "Restores a backup into a cluster: settings, records with their offsets and times, group positions,"
-                        + " snapshots, scheduled records, exchanges with their queues, and the sessions and retained messages of"
+                        + " snapshots, scheduled and prepared records, exchanges with their queues, and the sessions and retained messages of"
                         + " MQTT. The cluster must not have topics with the same names. A queue"
                         + " group gets records again that it had settled out of order."
             },

@@ -221,7 +221,10 @@ final class BackupFolder {
     ScheduledPart storeScheduled(String id, String topic, List<ScheduledRecord> records) throws IOException {
         byte[] bytes = ScheduledFile.encode(records);
         store.put(bytes, scheduledName(id, topic));
-        return new ScheduledPart(records.size(), crc(bytes));
+        return new ScheduledPart(
+                records.size(),
+                records.stream().filter(ScheduledRecord::isPrepared).count(),
+                crc(bytes));
     }
 
     /** All scheduled records of a topic in a backup. */

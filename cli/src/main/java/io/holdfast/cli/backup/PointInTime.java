@@ -2,6 +2,8 @@ package io.holdfast.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.holdfast.cli.Output;
@@ -11,12 +13,14 @@ import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.PreparedIdentity;
 import io.holdfast.cli.declare.DeclarationText;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.declare.Declarations.Name;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.Exchange;
+import io.holdfast.client.ScheduledRecord;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.subject.SubjectFilter;
@@ -47,6 +51,9 @@ final class PointInTime {
     private final Map<String, TopicPart> kept = new LinkedHashMap<>();
     /** The topics that only the later backup has, by name. */
     private final Map<String, TopicPart> added = new LinkedHashMap<>();
+
+    /** By topic id: the records that were prepared by the time, and are still undecided in the later backup. */
+    private final ListMultimap<Long, ScheduledRecord> prepared = ArrayListMultimap.create();
 
     private PointInTime(BackupFolder folder, Snapshot earlier, Snapshot later, Instant at) {
         this.folder = folder;
@@ -83,6 +90,7 @@ final class PointInTime {
 
     private RestoreChoice choice(Predicate<String> isWanted, boolean splitsTransactions, boolean hasPositions)
             throws IOException {
+        findPrepared(isWanted);
         chooseTopics(isWanted);
         if (!splitsTransactions && spanning.producers() > 0) {
             Output.error(
@@ -97,7 +105,8 @@ final class PointInTime {
                 hasPositions ? state : null,
                 Stream.concat(
                         earlier.topics().stream().map(Source::new),
-                        later.topics().stream().map(topic -> new Source(topic, isLeftOut))));
+                        later.topics().stream()
+                                .map(topic -> new Source(topic, isLeftOut, prepared.get(topic.topicId())))));
     }
 
     /** Stands for the earlier backup if there is none. */
@@ -157,6 +166,19 @@ final class PointInTime {
                 later.lacks() == null ? earlier.lacks() : later.lacks());
     }
 
+    private void findPrepared(Predicate<String> isWanted) throws IOException {
+        for (TopicPart topic : later.topics()) {
+            if (isWanted.test(topic.name()) && later.hasPrepared(topic.name())) {
+                folder.readScheduled(later, topic.name()).stream()
+                        .filter(ScheduledRecord::isPrepared)
+                        .filter(one -> PreparedIdentity.of(one.record())
+                                .filter(identity -> identity.preparedMs() <= at.toEpochMilli())
+                                .isPresent())
+                        .forEach(one -> prepared.put(topic.topicId(), one));
+            }
+        }
+    }
+
     private void chooseTopics(Predicate<String> isWanted) throws IOException {
         Map<Long, TopicPart> ofEarlier = Maps.uniqueIndex(earlier.topics(), TopicPart::topicId);
         Map<Long, TopicPart> ofLater = Maps.uniqueIndex(later.topics(), TopicPart::topicId);
@@ -171,6 +193,7 @@ final class PointInTime {
                     && !CutPart.in(later).deletedTopics().contains(topic.name())) {
                 TopicPart then = with(topic, topic.settings(), ranges(List.of(), topic));
                 if (then.records() > 0
+                        || prepared.containsKey(topic.topicId())
                         || !(earlierNames.contains(topic.name()) || times.isCreatedAfter(topic.name(), at))) {
                     added.put(topic.name(), then);
                 }
@@ -194,7 +217,8 @@ final class PointInTime {
     private TopicPart continued(TopicPart before, TopicPart after) throws IOException {
         List<Range> ranges = ranges(before.partitions(), after);
         int count = before.partitions().size();
-        boolean hasGrown = ranges.stream().skip(count).anyMatch(range -> range.end() > range.start());
+        boolean hasGrown = ranges.stream().skip(count).anyMatch(range -> range.end() > range.start())
+                || prepared.get(after.topicId()).stream().anyMatch(one -> one.partition() >= count);
         return hasGrown
                 ? new TopicPart(
                         before.name(),

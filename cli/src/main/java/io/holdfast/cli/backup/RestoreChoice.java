@@ -2,6 +2,7 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.client.ScheduledRecord;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.node.config.ConfigException;
 import java.util.LinkedHashMap;
@@ -30,10 +31,14 @@ record RestoreChoice(
         Map<String, String> topics,
         boolean isWhole,
         @Nullable Integer replicas) {
-    /** The records of a topic in one backup. */
-    record Source(TopicPart topic, Predicate<Frame> isLeftOut) {
+    /**
+     * The records of a topic in one backup.
+     *
+     * @param prepared those to restore besides the schedule of {@link RestoreChoice#records}
+     */
+    record Source(TopicPart topic, Predicate<Frame> isLeftOut, List<ScheduledRecord> prepared) {
         Source(TopicPart topic) {
-            this(topic, frame -> false);
+            this(topic, frame -> false, List.of());
         }
     }
 
@@ -105,6 +110,18 @@ record RestoreChoice(
     /** Whether the topic has records of a later time than its positions. */
     boolean isBetweenBackups(TopicPart topic) {
         return sourcesOf(topic).size() > 1;
+    }
+
+    /** The records that were prepared between the earlier backup and the time. Can also have older ones. */
+    List<ScheduledRecord> laterPrepared(TopicPart topic) {
+        return sourcesOf(topic).stream()
+                .flatMap(source -> source.prepared.stream())
+                .toList();
+    }
+
+    /** Whether the topic's log can have the commits of its prepared records. Only an atomic cut excludes that. */
+    boolean mayHaveCommitted(TopicPart topic) {
+        return records.hasPrepared(topic.name()) && (CutPart.in(records).time().isEmpty() || isBetweenBackups(topic));
     }
 
     List<Source> sourcesOf(TopicPart topic) {

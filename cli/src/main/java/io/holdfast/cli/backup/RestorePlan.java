@@ -208,7 +208,7 @@ final class RestorePlan {
         boolean isEmpty = ends.stream().allMatch(end -> end == 0);
         if (!known.isFromBackup()
                 && isEmpty
-                && client.schedules().list(name, "", 1).records().isEmpty()) {
+                && client.schedules().listAll(name, "", 1).records().isEmpty()) {
             return true;
         }
         boolean isOpen = known.isReadOnly() && known.isFromBackup();

@@ -9,6 +9,7 @@ import io.holdfast.cli.copy.CopyFailures;
 import io.holdfast.cli.copy.ExceededLimits;
 import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.PreparedCommits;
 import io.holdfast.cli.copy.QueueCopy;
 import io.holdfast.cli.copy.StateCopy;
 import io.holdfast.client.BackupCut;
@@ -215,12 +216,16 @@ final class RestoreRun {
         boolean needsOthers = !topic.config().subjects().isEmpty()
                 || topic.name().equals(SubjectHomes.FALLBACK)
                 || choice.records().scheduled().containsKey(topic.part().name())
+                || !choice.laterPrepared(topic.part()).isEmpty()
                 || plan.groups(topic).stream()
                         .anyMatch(one -> one.group().config().deadLetterExchange() != null);
         return failures.stream().anyMatch(one -> needsOthers || one.topic().equals(topic.name()));
     }
 
     private void promote(SavedTopic topic, MirroredTopic to) {
+        if (choice.mayHaveCommitted(topic.part())) {
+            new PreparedCommits(client, to.status().topic()).removeCommitted();
+        }
         if (topic.config().stream() != null) {
             client.backups().streams().removeSettled(to.status());
             if (choice.isBetweenBackups(topic.part())) {

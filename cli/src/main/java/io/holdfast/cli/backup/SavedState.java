@@ -5,6 +5,7 @@ import com.google.common.collect.Multimaps;
 import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.copy.Original;
+import io.holdfast.cli.copy.ScheduleCopy;
 import io.holdfast.cli.declare.ConfigText;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.client.BackupCut;
@@ -20,6 +21,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +51,15 @@ record SavedState(BackupFolder folder, RestoreChoice choice, Map<String, SavedTo
         return topics.values().stream()
                 .filter(one -> one.part().topicId() == topic.status().topic().id())
                 .findFirst()
-                .map(one -> ItemFile.unchecked(
-                        () -> folder.readScheduled(choice.records(), one.part().name())))
-                .orElse(List.of())
-                .stream();
+                .map(one -> scheduled(one.part()))
+                .orElseGet(Stream::empty);
+    }
+
+    private Stream<ScheduledRecord> scheduled(TopicPart topic) {
+        Set<ScheduledRecord> records = new TreeSet<>(ScheduleCopy.ORDER);
+        records.addAll(ItemFile.unchecked(() -> folder.readScheduled(choice.records(), topic.name())));
+        records.addAll(choice.laterPrepared(topic));
+        return records.stream();
     }
 
     @Override

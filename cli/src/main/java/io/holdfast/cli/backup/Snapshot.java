@@ -152,8 +152,14 @@ record Snapshot(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
             String metadata) {}
 
-    /** @param crc32c of the file with the records */
-    record ScheduledPart(int records, int crc32c) {}
+    /**
+     * @param prepared so many of the records. Versions that know no prepared records refuse a backup with this field
+     * @param crc32c of the file with the records
+     */
+    record ScheduledPart(
+            int records,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long prepared,
+            int crc32c) {}
 
     /** @param crc32c of the {@link ItemFile} */
     record ItemsPart(long count, int crc32c) {}
@@ -167,6 +173,11 @@ record Snapshot(
 
     private static long count(@Nullable ItemsPart part) {
         return part == null ? 0 : part.count;
+    }
+
+    boolean hasPrepared(String topic) {
+        ScheduledPart part = scheduled.get(topic);
+        return part != null && part.prepared > 0;
     }
 
     Instant instant() {

@@ -4,6 +4,7 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.holdfast.client.RestoredBatch;
 import io.holdfast.record.Compression;
+import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import java.util.ArrayList;
@@ -18,14 +19,20 @@ public record Fingerprint(long offset, long appendMs, HashCode content) {
         for (RestoredBatch batch : batches) {
             if (batch.firstOffset() <= offset && offset < batch.endOffset()) {
                 int wanted = (int) (offset - batch.firstOffset());
-                new RecordBatch(batch.bytes()).forEachStored(wanted, delta -> delta == wanted, (delta, record) -> {
-                    RecordBatchBuilder single = new RecordBatchBuilder(Compression.NONE);
-                    single.add(record);
-                    found.add(new Fingerprint(
-                            offset, batch.appendTimeMs(), Hashing.murmur3_128().hashBytes(single.build())));
-                });
+                new RecordBatch(batch.bytes())
+                        .forEachStored(
+                                wanted,
+                                delta -> delta == wanted,
+                                (delta, record) ->
+                                        found.add(new Fingerprint(offset, batch.appendTimeMs(), contentOf(record))));
             }
         }
         return found.isEmpty() ? null : found.get(0);
+    }
+
+    static HashCode contentOf(LogRecord record) {
+        RecordBatchBuilder single = new RecordBatchBuilder(Compression.NONE);
+        single.add(record);
+        return Hashing.murmur3_128().hashBytes(single.build());
     }
 }

@@ -18,7 +18,7 @@ public interface Original {
     /** Those of these streams, and possibly of others. See {@link StreamBackups}. */
     Stream<byte[]> gaps(List<Topic> streams);
 
-    /** By time, partition and number. */
+    /** With the prepared ones, in {@link ScheduleCopy#ORDER}. */
     Stream<ScheduledRecord> scheduled(MirroredTopic topic);
 
     /** As {@link BackupAdmin#exportRetained} orders them. */

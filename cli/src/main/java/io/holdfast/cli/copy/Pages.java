@@ -9,6 +9,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.holdfast.client.ExportedPage;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.PreparedPage;
+import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.ScheduledPage;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
@@ -44,18 +46,26 @@ public final class Pages {
         return of(export, ExportedPage::nextPage, ExportedPage::items, afterRead);
     }
 
-    /** Without those of a later topic with the same name. */
+    /** With the prepared records. Without those of a later topic with the same name. */
     public static Stream<ScheduledRecord> scheduled(HoldfastClient cluster, Topic topic) {
         return scheduled(cluster, topic, () -> {});
     }
 
     public static Stream<ScheduledRecord> scheduled(HoldfastClient cluster, Topic topic, Runnable afterRead) {
         return of(
-                        token -> cluster.schedules().list(topic.name(), token, SCHEDULED_RECORDS),
+                        token -> cluster.schedules().listAll(topic.name(), token, SCHEDULED_RECORDS),
                         ScheduledPage::nextPage,
                         ScheduledPage::records,
                         afterRead)
                 .filter(one -> one.id().endsWith("-" + topic.id()));
+    }
+
+    public static Stream<PreparedRecord> prepared(HoldfastClient cluster, Topic topic) {
+        return of(
+                token -> cluster.schedules().listPrepared(topic.name(), token, SCHEDULED_RECORDS),
+                PreparedPage::nextPage,
+                PreparedPage::records,
+                () -> {});
     }
 
     private static <P, T> Stream<T> of(

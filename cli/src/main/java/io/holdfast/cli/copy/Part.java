@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 public enum Part {
     GAPS("deletions of single records"),
     FORMER_SUBJECTS("former subjects"),
+    /** Also the prepared ones. */
     SCHEDULED("scheduled records"),
     /** Before the sessions, which can have one in flight. */
     RETAINED("retained messages"),

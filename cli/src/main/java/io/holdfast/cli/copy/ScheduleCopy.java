@@ -10,17 +10,16 @@ import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.record.LogRecord;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Gives a read-only topic the scheduled records of its original, and no others. Their ids tell which it has. */
+/** Gives a read-only topic the scheduled and prepared records of its original, and no others. Their ids tell which it has. */
 public final class ScheduleCopy {
     public static final int RECORDS_PER_CALL = 100;
 
     /** An id is TIME-PARTITION-NUMBER-TOPIC. A copy has the same first three numbers. */
-    private static final Comparator<ScheduledRecord> ORDER = Comparator.comparing(ScheduledRecord::deliverAt)
+    public static final Comparator<ScheduledRecord> ORDER = Comparator.comparing(ScheduledRecord::deliverAt)
             .thenComparingInt(ScheduledRecord::partition)
             .thenComparingLong(one -> Long.parseLong(one.id().split("-", -1)[2]));
 
@@ -48,7 +47,7 @@ public final class ScheduleCopy {
                 hasCopies ? Pages.scheduled(client, topic.to().status().topic()) : Stream.empty(),
                 ORDER,
                 (from, to) -> {
-                    if (from != null && to != null && isSame(from.record(), to.record())) {
+                    if (from != null && to != null && isSame(from, to)) {
                         return;
                     }
                     if (to != null) {
@@ -66,20 +65,26 @@ public final class ScheduleCopy {
         return topic.partitions().stream().anyMatch(one -> one.scheduled() > 0);
     }
 
-    private static boolean isSame(ProducerRecord one, ProducerRecord other) {
-        return one.timestampMs() == other.timestampMs()
-                && Arrays.equals(one.key(), other.key())
-                && Arrays.equals(one.value(), other.value());
+    private static boolean isSame(ScheduledRecord one, ScheduledRecord other) {
+        return Fingerprint.contentOf(stored(one)).equals(Fingerprint.contentOf(stored(other)));
     }
 
     public static long bytes(ScheduledRecord scheduled) {
+        return stored(scheduled).sizeInBytes();
+    }
+
+    public static LogRecord stored(ScheduledRecord scheduled) {
         ProducerRecord one = scheduled.record();
-        return new LogRecord(one.timestampMs(), one.key(), one.value(), one.headers()).sizeInBytes();
+        return new LogRecord(one.timestampMs(), one.key(), one.value(), one.headers());
     }
 
     /** @throws HoldfastException if one of them may still be scheduled */
     public static void cancel(HoldfastClient cluster, String topic, List<ScheduledRecord> records) {
-        for (CancelResult result : cluster.schedules().cancel(topic, Lists.transform(records, ScheduledRecord::id))) {
+        cancelIds(cluster, topic, Lists.transform(records, ScheduledRecord::id));
+    }
+
+    static void cancelIds(HoldfastClient cluster, String topic, List<String> ids) {
+        for (CancelResult result : cluster.schedules().cancel(topic, ids)) {
             HoldfastException error = result.error();
             if (error != null && error.reason() != ErrorReason.SCHEDULE_NOT_FOUND) {
                 throw error;

@@ -4,16 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.cli.Output;
 import io.holdfast.cli.PrivateFile;
-import io.holdfast.cli.RecordText;
 import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
-import io.holdfast.client.Position;
-import io.holdfast.client.Reader;
-import io.holdfast.client.ReaderSettings;
-import io.holdfast.client.ReceivedRecord;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
@@ -63,7 +58,7 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
                     "run the command again in a moment: a partition does not answer, or has an open transaction");
         }
         keepSchemas(source);
-        Output.line("saved " + save(topics, file) + " records that the source lacks to " + file);
+        Output.line("saved " + save(source, topics, file) + " records that the source lacks to " + file);
         topics.forEach(this::discard);
     }
 
@@ -110,7 +105,7 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
         return topics;
     }
 
-    private long save(List<Lineage> topics, Path file) throws IOException {
+    private long save(MirrorSource source, List<Lineage> topics, Path file) throws IOException {
         long count = 0;
         PrivateFile.create(file);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -119,35 +114,13 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
                 if (SchemaCopy.isRegistry(both.to().status().topic())) {
                     continue;
                 }
-                for (int p : diverged(both)) {
-                    count += save(both, p, out);
-                }
+                count += new DivergedRecords(client, Objects.requireNonNull(source.client()), both).save(out);
             }
             out.flush();
             channel.force(true);
         }
         DurableDirectory.force(Objects.requireNonNull(file.toAbsolutePath().getParent()));
         return count;
-    }
-
-    private long save(Lineage both, int partition, Writer out) throws IOException {
-        long count = 0;
-        try (Reader reader = client.newReader(ReaderSettings.builder(both.to().name())
-                .partition(partition)
-                .from(Position.offset(both.divergesAt(partition)))
-                .build())) {
-            for (ReceivedRecord record : reader) {
-                out.write(RecordText.json(record) + "\n");
-                count++;
-            }
-        }
-        return count;
-    }
-
-    private static int[] diverged(Lineage both) {
-        return IntStream.range(0, both.to().partitions().size())
-                .filter(p -> both.divergesAt(p) < both.to().partitions().get(p).end())
-                .toArray();
     }
 
     private void discard(Lineage both) {
@@ -161,7 +134,7 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
             Output.line("topic " + both.to().name() + " cannot drop its own changes alone. " + SourceCheck.COPY_AGAIN);
             return;
         }
-        for (int p : diverged(both)) {
+        for (int p : DivergedRecords.partitions(both)) {
             client.mirrors()
                     .discard(
                             both.to().status(),

@@ -3,6 +3,7 @@ package io.holdfast.cli.mirror;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.ExceededLimits;
 import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.PreparedCommits;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
@@ -31,10 +32,11 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
         Output.error(
                 client.cluster().describe().featureLevel() < FeatureLevel.FOURTH
                         ? "left out below feature level " + FeatureLevel.FOURTH
-                                + ": scheduled records, retained messages and sessions"
+                                + ": scheduled and prepared records, retained messages and sessions"
                         : Part.text(SlowCopy.PARTS)
                                 + " are those of the mirror's last pass over them, about 30 s before its end."
-                                + " A scheduled record that was delivered or cancelled since is delivered. Only a mirror of '*' has retained messages and sessions");
+                                + " A scheduled record that was delivered or cancelled since is delivered."
+                                + " Producers are asked about the prepared records whose commits the log lacks. Only a mirror of '*' has retained messages and sessions");
         return isComplete;
     }
 
@@ -54,6 +56,7 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
         }
         ExceededLimits.of(client, topic).ifPresent(limits -> limits.lift(client, name, isPlan));
         if (!isPlan) {
+            new PreparedCommits(client, topic.topic()).removeCommitted();
             client.mirrors().finishPromotion(client.mirrors().describe(name).status());
         }
         Output.line((isPlan ? "would promote" : "promoted") + " topic " + name + "; each partition skips " + offsets

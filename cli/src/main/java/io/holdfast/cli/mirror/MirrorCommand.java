@@ -76,7 +76,7 @@ public final class MirrorCommand extends CommandGroup {
 
     @Command(
             description = {
-                "Compares topics with their source: records, settings, the positions of groups, declared queues, scheduled records and snapshots; with '*' also MQTT's sessions and retained messages. It changes nothing. The source can be in use, and the topics can be promoted.",
+                "Compares topics with their source: records, settings, the positions of groups, declared queues, scheduled and prepared records, and snapshots; with '*' also MQTT's sessions and retained messages. It changes nothing. The source can be in use, and the topics can be promoted.",
                 "",
                 "Exit code 1 if there are differences. It prints the first 100."
             })

@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
 import io.holdfast.cli.copy.CopyFailures;
+import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -135,9 +136,25 @@ final class PlannedPromotion implements AutoCloseable {
                         "promote the source first: its topic " + both.from().name() + " is a mirror itself");
             }
         }
-        String behind = deletedHomes();
+        String behind = uncopyable();
         behind = behind.isEmpty() ? first(topic -> topic.isClose() ? "" : "it has not caught up") : behind;
         return behind.isEmpty() ? members() : behind;
+    }
+
+    private String uncopyable() {
+        String homes = deletedHomes();
+        HoldfastClient other = source.client();
+        if (!homes.isEmpty() || other == null || state.hasLevelFour()) {
+            return homes;
+        }
+        return followers().stream()
+                .filter(both -> Pages.prepared(other, both.from().status().topic())
+                        .findAny()
+                        .isPresent())
+                .map(both -> "topic " + both.from().name()
+                        + " has prepared records, so the target needs feature level 4 (holdfast cluster upgrade)")
+                .findFirst()
+                .orElse("");
     }
 
     /** A mirror does not see deleted topics, so their records must reach their bound queues at the source. */
@@ -182,7 +199,7 @@ final class PlannedPromotion implements AutoCloseable {
         }
         String behind =
                 first(topic -> topic.isComplete() ? "" : "it lacks records, or the source has an open transaction");
-        behind = behind.isEmpty() ? deletedHomes() : behind;
+        behind = behind.isEmpty() ? uncopyable() : behind;
         if (!behind.isEmpty()) {
             return behind;
         }

@@ -40,7 +40,7 @@ record ScheduleMove(HoldfastClient target, HoldfastClient source) {
             }
             if (copied == null || names.contains(name)) {
                 move(topic.topic(), copied == null);
-            } else if (!source.schedules().list(name, "", 1).records().isEmpty()) {
+            } else if (!source.schedules().listAll(name, "", 1).records().isEmpty()) {
                 Output.error(
                         "topic " + name
                                 + " was promoted earlier, and its source still has scheduled records. A mirror in the other direction replaces them");

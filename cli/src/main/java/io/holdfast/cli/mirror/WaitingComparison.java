@@ -3,14 +3,13 @@ package io.holdfast.cli.mirror;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import io.holdfast.cli.copy.Pages;
+import io.holdfast.cli.copy.ScheduleCopy;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.node.log.ScheduleId;
-import io.holdfast.record.LogRecord;
 import io.holdfast.record.WallClock;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares what topics keep for later besides their logs: scheduled records and the snapshots of queue groups. */
 record WaitingComparison(HoldfastClient source, HoldfastClient target, Mismatches found) {
-    /** After its promotion, the target delivers those that are due, and takes new ones. */
+    /** After its promotion, the target delivers those that are due, decides prepared ones, and takes new ones. */
     void compareScheduled(TopicComparison topic) {
         Pages.match(
                 Pages.scheduled(source, topic.from().status().topic()),
@@ -30,9 +29,13 @@ record WaitingComparison(HoldfastClient source, HoldfastClient target, Mismatche
                 (there, here) -> {
                     ScheduledRecord either = Objects.requireNonNull(there != null ? there : here);
                     if (!topic.isPromoted()
-                            || (there != null && there.deliverAt().isAfter(WallClock.now()))) {
+                            || (there != null
+                                    && !there.isPrepared()
+                                    && there.deliverAt().isAfter(WallClock.now()))) {
                         found.compare(
-                                topic.subject(either.partition()) + ", scheduled record " + either.id(),
+                                topic.subject(either.partition())
+                                        + (either.isPrepared() ? ", prepared record " : ", scheduled record ")
+                                        + either.id(),
                                 content(there),
                                 content(here));
                     }
@@ -40,11 +43,7 @@ record WaitingComparison(HoldfastClient source, HoldfastClient target, Mismatche
     }
 
     private static @Nullable String content(@Nullable ScheduledRecord scheduled) {
-        if (scheduled == null) {
-            return null;
-        }
-        ProducerRecord record = scheduled.record();
-        return Mismatches.text(new LogRecord(record.timestampMs(), record.key(), record.value(), record.headers()));
+        return scheduled == null ? null : Mismatches.text(ScheduleCopy.stored(scheduled));
     }
 
     /** The groups of the target's own can have further ones. */
