@@ -34,6 +34,7 @@ public final class Checkers {
                 new QueueChecker(),
                 new ConsumerGroupChecker(),
                 new ScheduleChecker(),
+                new DecisionChecker(),
                 new RegisterChecker(),
                 new ListAppendChecker(),
                 new TableChecker(),

@@ -19,7 +19,9 @@ public enum Ability {
     /** Filling the disk of a node. */
     SMALL_DISK("fill a disk"),
     /** No fault: reading the heap, the threads and the open files of a node. */
-    USAGE("measure the resources of a node");
+    USAGE("measure the resources of a node"),
+    /** No fault: the library is on the class path. The release archive does not have it. */
+    ROCKETMQ_CLIENT("load the client of RocketMQ");
 
     private final String words;
 

@@ -35,6 +35,32 @@ final class PowerScripts {
         power(run, false);
     }
 
+    /** The leaders of these topics take turns. A cut can last so long that RocketMQ's clients get a route without the node. */
+    static void leadersThenPower(Run run, String... topics) throws Exception {
+        for (int round = 0; run.goesOn() || round < 4; round++) {
+            int leader = run.leader(topics[round % topics.length]);
+            switch (round % 4) {
+                case 0 -> ProcessScripts.killAndStart(run, leader);
+                case 1 -> {
+                    run.isolate(leader);
+                    run.calm(10, 45);
+                    run.joinAll();
+                }
+                case 2 -> {
+                    run.pause(leader);
+                    run.calm(3, 8);
+                    run.goOn(leader);
+                }
+                default -> {
+                    run.cutPower(run.nodes(), false);
+                    run.startAll(run.nodes());
+                }
+            }
+            run.awaitProgress(Scenarios.PROGRESS);
+            run.calm(2, 10);
+        }
+    }
+
     static void powerInLongEntries(Run run) throws Exception {
         for (int round = 0; run.goesOn() || round < 2; round++) {
             List<Integer> all = run.nodes();

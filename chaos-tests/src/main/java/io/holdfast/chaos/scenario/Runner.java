@@ -55,6 +55,9 @@ public final class Runner {
         try (Environment environment = layout.layOut(folder.resolve("nodes"), scenario)) {
             Set<Ability> missing = new TreeSet<>(scenario.needs());
             missing.removeAll(environment.abilities());
+            if (Runner.class.getResource("/org/apache/rocketmq/client/ClientConfig.class") != null) {
+                missing.remove(Ability.ROCKETMQ_CLIENT);
+            }
             if (!missing.isEmpty()) {
                 throw new UnsupportedOperationException(
                         String.join(", ", missing.stream().map(Ability::words).toList()));

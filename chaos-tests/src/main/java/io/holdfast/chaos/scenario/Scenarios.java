@@ -20,10 +20,12 @@ import io.holdfast.chaos.workload.LogShape;
 import io.holdfast.chaos.workload.LogWorkload;
 import io.holdfast.chaos.workload.MatrixWorkload;
 import io.holdfast.chaos.workload.MqttWorkload;
+import io.holdfast.chaos.workload.PreparedWorkload;
 import io.holdfast.chaos.workload.PrintedWorkload;
 import io.holdfast.chaos.workload.PubSubWorkload;
 import io.holdfast.chaos.workload.QueueShape;
 import io.holdfast.chaos.workload.QueueWorkload;
+import io.holdfast.chaos.workload.RocketMqWorkload;
 import io.holdfast.chaos.workload.SchemaWorkload;
 import io.holdfast.chaos.workload.Workload;
 import java.time.Duration;
@@ -255,6 +257,28 @@ public final class Scenarios {
                             PROCESSES,
                             LINKS)
                     .with(SchemaWorkload::new),
+            Scenario.of(
+                            "prepared",
+                            "producers of prepared records die; leaders are killed, cut off or suspended, or all nodes lose power",
+                            run -> PowerScripts.leadersThenPower(run, "prepared"),
+                            PROCESSES,
+                            LINKS,
+                            POWER)
+                    .with(PreparedWorkload::ofJavaClient),
+            Scenario.of(
+                            "rocketmq",
+                            "the same as prepared, also with RocketMQ's client: ordered consumers, retries and half messages",
+                            run -> PowerScripts.leadersThenPower(run, "rocketmq-half", "rocketmq", "prepared"),
+                            PROCESSES,
+                            LINKS,
+                            POWER,
+                            Ability.ROCKETMQ_CLIENT)
+                    .with(
+                            PreparedWorkload::ofJavaClient,
+                            PreparedWorkload::ofRocketMq,
+                            // A method reference would load the client at once.
+                            (environment, folder, began, seed) ->
+                                    RocketMqWorkload.create(environment, folder, began, seed)),
             Scenario.of(
                     "members",
                     "nodes are added and removed, also the metadata leader; another node is killed meanwhile",

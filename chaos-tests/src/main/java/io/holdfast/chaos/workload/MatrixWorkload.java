@@ -95,6 +95,9 @@ public final class MatrixWorkload extends Workload {
         NsqMatrixClients nsq = new NsqMatrixClients(environment);
         addPublisher("nsq", nsq::publish, HOME);
         addLasting("nsq", nsq, HOME);
+        RocketMqMatrixClients rocketMq = new RocketMqMatrixClients(environment);
+        addPublisher("rocketmq", rocketMq::publish, HOME);
+        addLasting("rocketmq", rocketMq, HOME);
         for (JmsLibrary library : JmsLibrary.values()) {
             JmsMatrixClients jms = new JmsMatrixClients(environment, library);
             addPublisher(library.label(), jms::publish, HOME, NO_HOME, STREAM);
