@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConnectionFilter;
 import io.holdfast.client.ConnectionPage;
@@ -21,7 +22,9 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.SessionFilter;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConnectionsIT extends KafkaCluster {
     @BeforeAll
     static void start() throws IOException {
-        shareForKafka(3, List.of(RunningCluster.AMQP, RunningCluster.MQTT, RunningCluster.NATS));
+        shareForKafka(
+                3, List.of(RunningCluster.AMQP, RunningCluster.MQTT, RunningCluster.NATS, RunningCluster.ROCKETMQ));
     }
 
     private static List<ConnectionSummary> find(String search) {
@@ -147,6 +151,28 @@ class ConnectionsIT extends KafkaCluster {
                             .mapToLong(one -> one.delivered().total())
                             .sum())
                     .isEqualTo(10);
+        }
+    }
+
+    @Test
+    void shouldCountAndCloseAClientOfRocketMq() throws Exception {
+        client.topics().create("pulled", 1, 3);
+        send("pulled", 1);
+        try (RocketMqSocket socket = new RocketMqSocket(cluster.rocketMqAddress(2), PATIENCE)) {
+            socket.ask(RocketMqSocket.Request.heartbeat("puller-7", "pulled", "pullers"))
+                    .confirmed();
+            socket.publish("pulled", 0, "a");
+            assertThat(socket.pull("pulled", "pullers", 0, 1, PATIENCE).bodies())
+                    .containsExactly("a");
+            ConnectionSummary found = client.connections()
+                    .list(new ConnectionFilter("puller-7", List.of("rocketmq"), null), "", 0)
+                    .connections()
+                    .get(0);
+
+            assertThat(List.of(found.published().total(), found.delivered().total()))
+                    .containsOnly(1L);
+            client.connections().close(found.client().connectionId(), "it hangs");
+            assertThatThrownBy(socket::next).isInstanceOfAny(EOFException.class, SocketException.class);
         }
     }
 

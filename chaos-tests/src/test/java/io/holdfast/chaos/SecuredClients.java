@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
+import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.HoldfastClient;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import javax.net.ssl.SSLContext;
 
-/** Connects clients of JMS and NSQ to the first node of a cluster, with TLS. */
+/** Connects clients of JMS, NSQ and RocketMQ to the first node of a cluster, with TLS. */
 public record SecuredClients(RunningCluster cluster, SSLContext tls) {
     /** @param namespace empty for the usual one */
     public Connection jms(JmsLibrary library, String namespace, String user, String password) throws JMSException {
@@ -25,6 +26,16 @@ public record SecuredClients(RunningCluster cluster, SSLContext tls) {
                         tls,
                         namespace.isEmpty() ? user : namespace + "\\" + user,
                         password);
+    }
+
+    /** With a new API key of the user. */
+    public RocketMqSocket rocketMq(HoldfastClient administrator, String user) throws IOException {
+        return rocketMq(
+                administrator.security().createApiKey(user, "for a test", null).secret());
+    }
+
+    RocketMqSocket rocketMq(String key) throws IOException {
+        return new RocketMqSocket(cluster.rocketMqAddress(1), RunningCluster.PATIENCE).secured(tls, key);
     }
 
     /** It has not logged in. */

@@ -33,6 +33,7 @@ abstract class TwoTenants extends HealthyCluster {
                         RunningCluster.MQTT,
                         RunningCluster.OPENWIRE,
                         RunningCluster.NSQ,
+                        RunningCluster.ROCKETMQ,
                         RunningCluster.NSQ_HTTP,
                         RunningCluster.SCHEMA,
                         RunningCluster.NATS));

@@ -13,6 +13,7 @@ import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
+import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.Permission.ResourceType;
 import io.nats.client.Connection;
 
@@ -25,6 +26,7 @@ enum ConfirmedPublish {
     OPENWIRE(ResourceType.SUBJECT, "permission"),
     AMQP10(ResourceType.SUBJECT, "amqp:unauthorized-access"),
     NSQ(ResourceType.TOPIC, "E_UNAUTHORIZED"),
+    ROCKETMQ(ResourceType.TOPIC, "code 16"),
     PUBSUB(ResourceType.TOPIC, "PERMISSION_DENIED");
 
     /** The kind of resource on which the client needs {@code publish}. */
@@ -41,7 +43,7 @@ enum ConfirmedPublish {
     /**
      * Throws the node's error.
      *
-     * @param target a subject of the topic; for Pub/Sub and NSQ, its name
+     * @param target a subject of the topic; for Pub/Sub, NSQ and RocketMQ, its name
      * @param isRefused whether to wait for an error: NATS does not tie it to a message
      */
     void send(Login login, Scene scene, String target, boolean isRefused) throws Exception {
@@ -53,6 +55,7 @@ enum ConfirmedPublish {
             case OPENWIRE -> jms(login, JmsLibrary.OPENWIRE, target);
             case AMQP10 -> jms(login, JmsLibrary.QPID, target);
             case NSQ -> nsq(login, scene, target);
+            case ROCKETMQ -> rocketMq(login, scene, target);
             case PUBSUB -> pubSub(login, scene, target);
         }
     }
@@ -102,6 +105,12 @@ enum ConfirmedPublish {
         try (var connection = login.jms(library)) {
             var session = connection.createSession();
             session.createProducer(session.createTopic(topic)).send(session.createTextMessage("c"));
+        }
+    }
+
+    private static void rocketMq(Login login, Scene scene, String topic) throws Exception {
+        try (RocketMqSocket socket = login.rocketMq(scene.client)) {
+            socket.publish(topic, 0, "c");
         }
     }
 

@@ -106,6 +106,7 @@ class GatewaysIT {
                         RunningCluster.STOMP,
                         RunningCluster.OPENWIRE,
                         RunningCluster.NSQ,
+                        RunningCluster.ROCKETMQ,
                         RunningCluster.MQTT));
         client = cluster.connect();
         client.security().createUser(Login.ADMINISTRATOR, Login.PASSWORD, List.of("administrator"));

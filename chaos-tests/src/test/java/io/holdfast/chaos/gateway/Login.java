@@ -13,6 +13,7 @@ import io.holdfast.chaos.SecuredClients;
 import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
+import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.cli.security.CertificateAuthority;
 import io.holdfast.client.HoldfastClient;
 import jakarta.jms.JMSException;
@@ -84,6 +85,10 @@ record Login(RunningCluster cluster, String user, boolean isEncrypted) {
 
     NsqSocket nsq(HoldfastClient administrator) throws IOException {
         return new SecuredClients(cluster, tls()).nsq(administrator, user);
+    }
+
+    RocketMqSocket rocketMq(HoldfastClient administrator) throws IOException {
+        return new SecuredClients(cluster, tls()).rocketMq(administrator, user);
     }
 
     /** With a new API key of the user. */

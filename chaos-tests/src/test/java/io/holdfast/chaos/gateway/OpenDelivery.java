@@ -11,9 +11,11 @@ import io.holdfast.chaos.PubSubProject;
 import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
+import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.Permission.ResourceType;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -29,6 +31,7 @@ enum OpenDelivery {
     OPENWIRE(ResourceType.SUBJECT, "permission"),
     AMQP10(ResourceType.EXCHANGE, "amqp:unauthorized-access"),
     NSQ(ResourceType.GROUP, "E_UNAUTHORIZED"),
+    ROCKETMQ(ResourceType.TOPIC, "code 16"),
     PUBSUB(ResourceType.GROUP, "PERMISSION_DENIED");
 
     /** One of the kinds of resources on which the client needs {@code consume}. */
@@ -55,6 +58,7 @@ enum OpenDelivery {
             case OPENWIRE -> jms(login, JmsLibrary.OPENWIRE, scene.name, onMessage);
             case AMQP10 -> jms(login, JmsLibrary.QPID, scene.name, onMessage);
             case NSQ -> nsq(login, scene, onMessage);
+            case ROCKETMQ -> rocketMq(login, scene, onMessage);
             case PUBSUB -> pubSub(login, scene, onMessage);
         };
     }
@@ -146,6 +150,21 @@ enum OpenDelivery {
             error.complete(e);
         }
         return error.get().toString();
+    }
+
+    private static String rocketMq(Login login, Scene scene, Runnable onMessage) {
+        try (RocketMqSocket socket = login.rocketMq(scene.client)) {
+            socket.ask(RocketMqSocket.Request.heartbeat("member", scene.name, scene.name))
+                    .confirmed();
+            long offset = 0;
+            while (true) {
+                RocketMqSocket.Pulled pulled = socket.pull(scene.name, scene.name, 0, offset, Duration.ofSeconds(1));
+                pulled.bodies().forEach(body -> onMessage.run());
+                offset = pulled.nextOffset();
+            }
+        } catch (IOException e) {
+            return e.toString();
+        }
     }
 
     private static String nsq(Login login, Scene scene, Runnable onMessage) throws IOException {

@@ -46,6 +46,7 @@ final class WatchedTraffic {
             RunningCluster.STOMP,
             RunningCluster.OPENWIRE,
             RunningCluster.NSQ,
+            RunningCluster.ROCKETMQ,
             RunningCluster.SCHEMA,
             RunningCluster.MQTT,
             "push.allowed-hosts=node-1");

@@ -15,6 +15,7 @@ enum ServedProtocol {
     OPENWIRE(SlowOpenWire::new, 16),
     AMQP10(SlowAmqp10::new, 16),
     NSQ(SlowNsq::new, 1),
+    ROCKETMQ(SlowRocketMq::new, 4),
     MQTT(SlowMqtt::new, 1),
     NATS(SlowNats::new, 1),
     JETSTREAM(SlowJetStream::new, 1),
