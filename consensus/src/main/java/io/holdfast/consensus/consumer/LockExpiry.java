@@ -13,12 +13,19 @@ import java.util.Map;
  * the version of a lock, so an expiry that is applied after it has no effect. In memory only. Any thread.
  */
 final class LockExpiry {
+    private static final long SEARCH_MS = 1_000;
+
     private Map<GroupLock, Long> firstSeenMs = Map.of();
+    private long nextSearchMs;
 
     private record GroupLock(String group, PartitionLock lock) {}
 
-    /** The operations that free such locks. */
+    /** The operations that free such locks. It searches once a second while there are locks, and so repeats one that has failed. */
     synchronized List<ConsumerGroupOperation> expired(ConsumerGroupTable table, long nowMs) {
+        if (hasLocks() && nowMs < nextSearchMs) {
+            return List.of();
+        }
+        nextSearchMs = nowMs + SEARCH_MS;
         Map<GroupLock, Long> seen = new HashMap<>();
         List<ConsumerGroupOperation> operations = new ArrayList<>();
         for (ConsumerGroupState state : table.states()) {

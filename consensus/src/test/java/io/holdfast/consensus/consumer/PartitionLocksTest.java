@@ -46,7 +46,7 @@ class PartitionLocksTest {
         LockExpiry expiry = new LockExpiry();
 
         assertThat(expiry.expired(loaded, 5L * DURATION_MS)).isEmpty();
-        assertThat(expiry.expired(loaded, 6L * DURATION_MS - 1)).isEmpty();
+        assertThat(expiry.expired(loaded, 6L * DURATION_MS - 1_000)).isEmpty();
         assertThat(expiry.expired(loaded, 6L * DURATION_MS)).hasSize(1);
     }
 
@@ -61,20 +61,18 @@ class PartitionLocksTest {
         change(late.getLocks().toBuilder());
 
         assertThat(take("b")).isFalse();
-        assertThat(expiry.expired(shard.table, DURATION_MS + 1)).isEmpty();
+        assertThat(expiry.expired(shard.table, DURATION_MS + 1_000)).isEmpty();
     }
 
     @Test
-    void shouldStayActiveUntilTheLastLockHasExpired() {
-        take("a");
+    void shouldFreeAnExpiredLockAndWatchTheOthers() {
+        change(ConsumerGroupLocks.newBuilder()
+                .addTaken(lock("a").setDurationMs(0))
+                .addTaken(lock("a").setPartition(1)));
+
         coordinator.tick();
+
         assertThat(coordinator.isActive()).isTrue();
-
-        change(ConsumerGroupLocks.newBuilder().addTaken(lock("a").setDurationMs(0)));
-        coordinator.tick();
-        coordinator.tick();
-
-        assertThat(coordinator.isActive()).isFalse();
         assertThat(take("b")).isTrue();
     }
 

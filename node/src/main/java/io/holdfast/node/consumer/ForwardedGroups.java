@@ -30,6 +30,8 @@ import java.util.function.Supplier;
  * forwarded to the coordinator. A method with a context throws a {@link Refusal} if a permission is missing. Any thread.
  */
 public final class ForwardedGroups {
+    private static final int OWN_TOPICS_MAX = 100;
+
     private final NodeContext node;
     private final String protocol;
     private final ShardLeaders leaders;
@@ -130,9 +132,22 @@ public final class ForwardedGroups {
      * The context for a topic that belongs to a group, such as that of its retries. It has all permissions, so the caller must use it for no
      * other topic.
      */
-    public RequestContext forOwnTopic(RequestContext context, String call, String group) {
+    public RequestContext forOwnTopic(
+            RequestContext context, String call, String group, Supplier<List<GatewaySubscription>> present) {
         admit(context, call, group);
+        access.checkAmong(context, call, present);
         return context.as(node.ownRequest().caller());
+    }
+
+    /** Otherwise a user who may only consume could fill the cluster with topics, by naming more and more groups. */
+    public void checkNewOwnTopic(RequestContext context, String group, String prefix) {
+        long existing = node.state().image().topics().keySet().stream()
+                .filter(topic ->
+                        topic.startsWith(prefix) && access.maySeeGroup(context, topic.substring(prefix.length())))
+                .count();
+        if (existing >= OWN_TOPICS_MAX) {
+            node.access().check(context, "CreateTopic", Need.group(Action.ACTION_CREATE, group));
+        }
     }
 
     // ---- offsets

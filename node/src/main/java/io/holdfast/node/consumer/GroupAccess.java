@@ -152,7 +152,7 @@ public final class GroupAccess {
     }
 
     /**
-     * For a request that adds or removes a member of a gateway.
+     * For a request that can disturb the members of a gateway.
      *
      * @param present the subscriptions of the group's members. The oldest one that reads a topic decides
      * @throws Refusal if the members belong to other users

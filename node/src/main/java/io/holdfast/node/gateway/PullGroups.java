@@ -21,8 +21,11 @@ public final class PullGroups {
     private final ForwardedGroups groups;
     private final PullMembers members;
 
-    /** @param owner the group whose members may use the topic without a permission on it, such as for retries; empty for none */
-    public record Source(String topic, String owner) {}
+    /**
+     * @param owner the group whose members may use the topic without a permission on it, such as for retries; empty for none
+     * @param prefix what comes before the owner in the names of such topics
+     */
+    public record Source(String topic, String owner, String prefix) {}
 
     public PullGroups(GatewayContext gateway, ForwardedGroups groups) {
         this.gateway = gateway;
@@ -41,7 +44,7 @@ public final class PullGroups {
         return new PulledPartition(
                 gateway,
                 groups,
-                isByGroup ? groups.forOwnTopic(context, "Read", source.owner) : context,
+                isByGroup ? forOwnTopic(context, "Read", source.owner) : context,
                 isByGroup,
                 source.topic,
                 number);
@@ -52,6 +55,10 @@ public final class PullGroups {
         groups.admit(context, "Read", group);
         checkRead(context, source);
         return partition(context, source, number);
+    }
+
+    private RequestContext forOwnTopic(RequestContext context, String call, String group) {
+        return groups.forOwnTopic(context, call, group, () -> members.subscriptions(group));
     }
 
     public void checkRead(RequestContext context, Source source) {
@@ -65,7 +72,10 @@ public final class PullGroups {
     /** Appends to a topic that belongs to a group, and creates it if it does not exist. */
     public CompletableFuture<PublishResult> append(
             RequestContext context, Source target, TopicConfig config, Record record) {
-        RequestContext owner = groups.forOwnTopic(context, "Publish", target.owner);
+        RequestContext owner = forOwnTopic(context, "Publish", target.owner);
+        if (gateway.catalog().find(owner, target.topic) == null) {
+            groups.checkNewOwnTopic(context, target.owner, target.prefix);
+        }
         PublishRequest request = PublishRequest.newBuilder()
                 .setTopic(target.topic)
                 .setPartition(0)

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** The consumer groups in the last heartbeat of one connection. On its event loop. */
 final class ConnectionGroups {
@@ -141,9 +140,9 @@ final class ConnectionGroups {
         }
     }
 
-    @Nullable
-    Subscription subscription(String group, String topic) {
+    /** By topic. The map never changes, so any thread may read it. */
+    Map<String, Subscription> subscriptions(String group) {
         Joined member = joined.get(group);
-        return member == null ? null : member.subscriptions.get(topic);
+        return member == null ? Map.of() : member.subscriptions;
     }
 }

@@ -47,7 +47,7 @@ record Pull(
         int bytes = request.integer("maxMsgBytes", 0);
         return new Pull(
                 topic,
-                topic.equals(RocketMqNames.RETRY + request.text("consumerGroup")),
+                readsRetries(request),
                 request.number("queueOffset"),
                 Ints.constrainToRange(request.integer("maxMsgNums"), 1, MESSAGES_MAX),
                 bytes <= 0 ? BYTES_MAX : Math.min(bytes, BYTES_MAX),
@@ -55,6 +55,10 @@ record Pull(
                         ? 0
                         : Longs.constrainToRange(request.number("suspendTimeoutMillis", 0), 0, WAIT_MS_MAX),
                 filter);
+    }
+
+    static boolean readsRetries(RocketMqFrame request) {
+        return request.text("topic").equals(RocketMqNames.RETRY + request.text("consumerGroup"));
     }
 
     ReadRequest.Builder read() {
@@ -93,7 +97,7 @@ record Pull(
     }
 
     /** A property replaces a body that no client can receive. */
-    static RocketMqMessage deliverable(long topicId, StoredRecord stored) {
+    private static RocketMqMessage deliverable(long topicId, StoredRecord stored) {
         RocketMqMessage message = RocketMqMessage.of(topicId, stored);
         if (message.body().size() <= BODY_BYTES_MAX) {
             return message;

@@ -6,6 +6,7 @@ import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.node.gateway.PulledPartition;
 import io.holdfast.node.request.RequestContext;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -30,7 +31,7 @@ record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Ret
 
     private CompletableFuture<Response> pull(RocketMqSession session, RocketMqFrame request) {
         PulledPartition queue = offsets.ofGroup(session, request);
-        Pull pull = Pull.of(request, filter(session, request));
+        Pull pull = Pull.of(request, permitted(session, request, queue));
         if (!queue.exists() && !RocketMqNames.isOfGroup(pull.topic())) {
             throw QueueOffsets.noQueue(request);
         }
@@ -61,14 +62,34 @@ record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Ret
         return bytes;
     }
 
+    private MessageFilter permitted(RocketMqSession session, RocketMqFrame request, PulledPartition queue) {
+        MessageFilter wanted = filter(session, request);
+        if (!queue.isByGroup()) {
+            return wanted;
+        }
+        Set<String> subscribed = Pull.readsRetries(request)
+                ? heartbeats
+                        .of(session)
+                        .subscriptions(request.text("consumerGroup"))
+                        .keySet()
+                : Set.of();
+        RequestContext context = session.context();
+        return new MessageFilter(
+                wanted.text(),
+                properties -> retries.isFor(context, subscribed, properties)
+                        && wanted.condition().test(properties));
+    }
+
     /** Clients check tags again, because RocketMQ compares only their hashes. So only SQL has to wait for a heartbeat. */
     private MessageFilter filter(RocketMqSession session, RocketMqFrame request) {
         String type = request.text("expressionType", MessageFilter.TAG);
         if ((request.integer("sysFlag") & HAS_FILTER) != 0) {
             return MessageFilter.parse(type, request.text("subscription", ""));
         }
-        ConnectionGroups.Subscription known =
-                heartbeats.of(session).subscription(request.text("consumerGroup"), request.text("topic"));
+        ConnectionGroups.Subscription known = heartbeats
+                .of(session)
+                .subscriptions(request.text("consumerGroup"))
+                .get(request.text("topic"));
         if (known != null && known.version() >= request.number("subVersion", 0)) {
             return known.filter();
         }
@@ -89,9 +110,7 @@ record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Ret
         return queue.read(context, pull.read(), read -> {
             groups.checkRead(context, RocketMqNames.source(pull.topic())); // a permission can end during the wait
             Pull.Page page = pull.page(read, queue.topicId(), session.storeHost());
-            if (queue.isByGroup()) {
-                page.messages().forEach(message -> retries.checkOrigin(context, message));
-            }
+
             metrics.delivered(session.connection(), page.messages().size());
             return page.response();
         });

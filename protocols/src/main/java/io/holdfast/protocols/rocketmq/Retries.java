@@ -1,6 +1,7 @@
 package io.holdfast.protocols.rocketmq;
 
 import com.google.common.math.IntMath;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.node.gateway.PulledPartition;
 import io.holdfast.node.request.Headers;
@@ -11,6 +12,8 @@ import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicConfig;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores the messages that a group has failed to consume: with a delay in its retry topic, and in the end as dead letters. Any thread. */
@@ -44,7 +47,7 @@ record Retries(PullGroups groups, TopicConfig config) {
                         context,
                         one,
                         read -> read.getRecordsList().stream()
-                                .map(stored -> Pull.deliverable(queue.topicId(), stored))
+                                .map(stored -> RocketMqMessage.of(queue.topicId(), stored))
                                 .filter(found -> isMeant(found, position, request.text("originMsgId", "")))
                                 .findFirst()
                                 .orElseThrow(() -> new RocketMqError(
@@ -98,7 +101,11 @@ record Retries(PullGroups groups, TopicConfig config) {
 
     private CompletableFuture<PublishResult> store(
             RequestContext context, String group, RocketMqMessage message, boolean isDead) {
-        checkOrigin(context, message);
+        String origin = message.properties().get(ORIGIN_TOPIC);
+        if (origin == null) {
+            throw RocketMqError.illegalMessage("name the topic of a retried message in the property " + ORIGIN_TOPIC);
+        }
+        groups.checkRead(context, RocketMqNames.source(origin));
         long nowMs = WallClock.millis();
         long dueMs = isDead ? nowMs : DueTimes.of(message, nowMs);
         Record.Builder record = message.toRecord();
@@ -112,11 +119,25 @@ record Retries(PullGroups groups, TopicConfig config) {
                 record.build());
     }
 
-    /** Users can share the name of a group. That gives none of them the messages of another's topics. */
-    void checkOrigin(RequestContext context, RocketMqMessage message) {
-        String origin = message.properties().get(ORIGIN_TOPIC);
-        if (origin != null) {
+    /**
+     * Users can share the name of a group, but none gets the messages of another's topics. A member skips them. Any other caller is refused,
+     * because it may only have lost a permission for a while.
+     *
+     * @param subscribed the topics of a member that reads its own retries; otherwise empty
+     */
+    boolean isFor(RequestContext context, Set<String> subscribed, Map<String, String> properties) {
+        String origin = properties.get(ORIGIN_TOPIC);
+        if (origin == null) {
+            return true;
+        } // from a user who may publish to this topic itself
+        try {
             groups.checkRead(context, RocketMqNames.source(origin));
+            return true;
+        } catch (Refusal e) {
+            if (subscribed.isEmpty() || subscribed.contains(origin)) {
+                throw e;
+            }
+            return false;
         }
     }
 }

@@ -54,8 +54,11 @@ final class RocketMqNames {
 
     /** A client's topic, with the group that it belongs to. */
     static PullGroups.Source source(String topic) {
-        return new PullGroups.Source(
-                topic(topic), isOfGroup(topic) ? group(topic.substring(topic.indexOf('%', 1) + 1)) : "");
+        int prefix = isOfGroup(topic) ? topic.indexOf('%', 1) + 1 : 0;
+        return prefix == 0
+                ? new PullGroups.Source(topic(topic), "", "")
+                : new PullGroups.Source(
+                        topic(topic), group(topic.substring(prefix)), escaped(topic.substring(0, prefix)));
     }
 
     /** Whether a client's topic has the retries or the dead letters of a group. */
