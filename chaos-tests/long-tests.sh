@@ -13,9 +13,9 @@ sources=${SOURCES:-$root/chaos-runs/sources}
 case $sources in /*) ;; *) sources=$PWD/$sources ;; esac
 cd "$root"
 # These would choose another server, another engine or fewer tests.
-unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
+unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT SERVER NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka serializers fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -49,6 +49,16 @@ describe() {
       need_namespaces
       need "the packages npm, iproute2 and protobuf-compiler" which npm ip protoc
       need "the PYTHON that chaos-tests/compat/schemas/serializers.sh describes" "${PYTHON:-python3}" -c 'import confluent_kafka, fastavro' ;;
+    rocketmq)
+      about="programs with RocketMQ's clients, on RocketMQ and on Holdfast"
+      need_namespaces
+      need "the package iproute2" command -v ip ;;
+    rocketmq-e2e)
+      about="RocketMQ's end-to-end tests"
+      source=$sources/rocketmq-e2e
+      need "the folder $source, as chaos-tests/compat/rocketmq/suite.sh describes" test -d "$source"
+      need_namespaces
+      need "the package iproute2" command -v ip ;;
     fuzz) about="Jazzer on the parsers" ;;
     docker)
       about="the image, with the test library"
@@ -106,6 +116,8 @@ execute() {
     nats | kafka) "chaos-tests/compat/$1/suite.sh" ;;
     librdkafka) chaos-tests/compat/kafka/librdkafka.sh "$source" ;;
     serializers) chaos-tests/compat/schemas/serializers.sh ;;
+    rocketmq) SERVER=rocketmq chaos-tests/compat/rocketmq/programs.sh && chaos-tests/compat/rocketmq/programs.sh ;;
+    rocketmq-e2e) chaos-tests/compat/rocketmq/suite.sh "$source" ;;
     fuzz) ./mvnw -pl protocols -am -Pfuzz test -DskipTests ;;
     docker)
       deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \

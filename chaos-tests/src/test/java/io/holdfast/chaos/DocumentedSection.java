@@ -2,12 +2,17 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
 
 /** The text of a page in {@code docs}, from a heading to the next one. */
 public record DocumentedSection(String heading, String text) {
@@ -38,5 +43,25 @@ public record DocumentedSection(String heading, String text) {
                 Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(text);
         assertThat(block.find()).as("%s in %s", language, heading).isTrue();
         return block.group(1);
+    }
+
+    /** Compiles the first block of Java with the jars of these classes, and runs it in this process. */
+    void runJava(Path folder, String mainClass, List<Class<?>> libraries, String... arguments) throws Exception {
+        Path source = Files.writeString(folder.resolve(mainClass + ".java"), code("java"));
+        StringJoiner jars = new StringJoiner(File.pathSeparator);
+        for (Class<?> library : libraries) {
+            jars.add(Path.of(library.getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI())
+                    .toString());
+        }
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", jars.toString(), source.toString()))
+                .isZero();
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+            loader.loadClass(mainClass).getMethod("main", String[].class).invoke(null, (Object) arguments);
+        }
     }
 }

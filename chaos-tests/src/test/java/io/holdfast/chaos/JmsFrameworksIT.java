@@ -8,10 +8,7 @@ import io.holdfast.chaos.workload.JmsLibrary;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
-import java.io.File;
 import java.lang.annotation.Target;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.camel.CamelContext;
 import org.apache.camel.ProducerTemplate;
@@ -139,27 +135,16 @@ class JmsFrameworksIT extends JmsServers {
 
     @Test
     void shouldRunTheProgramOfTheManual(@TempDir Path folder) throws Exception {
-        Path source = Files.writeString(
-                folder.resolve("Orders.java"),
-                DocumentedSection.of("protocols/jms.md", "Send and receive").code("java"));
-        String libraries = jarOf(ActiveMQConnectionFactory.class) + File.pathSeparator + jarOf(JMSContext.class);
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-cp", libraries, source.toString()))
-                .isZero();
-
-        try (URLClassLoader loader = new URLClassLoader(
-                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
-            loader.loadClass("Orders").getMethod("main", String[].class).invoke(null, (Object)
-                    new String[] {"tcp://" + cluster.openWireAddress(1)});
-        }
+        DocumentedSection.of("protocols/jms.md", "Send and receive")
+                .runJava(
+                        folder,
+                        "Orders",
+                        List.of(ActiveMQConnectionFactory.class, JMSContext.class),
+                        "tcp://" + cluster.openWireAddress(1));
 
         Session session = new Target(JmsLibrary.OPENWIRE, true).session();
         Queue orders = session.createQueue("new-orders");
         send(session, orders, "next");
         assertThat(texts(session.createConsumer(orders), 1)).containsExactly("next");
-    }
-
-    private static Path jarOf(Class<?> type) throws Exception {
-        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 }

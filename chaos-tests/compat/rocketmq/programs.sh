@@ -1,0 +1,50 @@
+#!/bin/sh
+# Runs programs with RocketMQ's clients on three local nodes, or on RocketMQ. Fails unless they print what the folder expected has.
+#
+#   chaos-tests/compat/rocketmq/programs.sh                    # client-4, client-5, spring and reports
+#   chaos-tests/compat/rocketmq/programs.sh spring
+#   SERVER=rocketmq chaos-tests/compat/rocketmq/programs.sh
+#
+# An expected line that begins with the name of a server holds only for that server.
+# Needs iproute2, and root for a network namespace. The logs are in the folder target. The variable HOLDFAST names another launcher.
+set -eu
+# shellcheck source=servers.sh
+. "$(dirname "$0")/servers.sh"
+[ $# -gt 0 ] || set -- client-4 client-5 spring reports
+sources=$here/src/main/java
+
+describe() {
+  case $1 in
+    client-4 | client-5) libraries=$1 main=programs.Features expected=features ;;
+    reports) libraries=client-5 main=programs.Reports expected=reports ;;
+    spring) libraries=spring main=starter.Shop expected=spring ;;
+    *) echo "usage: $0 [client-4] [client-5] [spring] [reports]" >&2; exit 2 ;;
+  esac
+}
+
+for program in "$@"; do
+  describe "$program"
+  fetch "$libraries"
+done
+isolate "$@"
+start_server 3
+for program in "$@"; do
+  describe "$program"
+  [ -d "$work/$libraries" ] || compile "$libraries" "$sources/programs" "$sources/${main%.*}"
+  start_java "$libraries" "$main" "$program" "$work/$program.txt" > "$work/$program.log" 2>&1
+done
+
+failed=0
+for _ in "$@"; do
+  await_java || failed=1
+done
+for program in "$@"; do
+  describe "$program"
+  if sed -e "s/^\[$server\] //" -e '/^\[/d' "$here/expected/$expected.txt" | diff - "$work/$program.txt"; then
+    echo "passed $program"
+  else
+    echo "FAILED $program: see $work/$program.log"
+    failed=1
+  fi
+done
+exit $failed

@@ -1,0 +1,288 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.rocketmq.client.producer.LocalTransactionState.COMMIT_MESSAGE;
+import static org.apache.rocketmq.client.producer.LocalTransactionState.ROLLBACK_MESSAGE;
+import static org.apache.rocketmq.client.producer.LocalTransactionState.UNKNOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.MessageSelector;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.RequestCallback;
+import org.apache.rocketmq.client.producer.TransactionListener;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.client.utils.MessageUtil;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.RPCHook;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** RocketMQ's client on three nodes. The programs in {@code compat/rocketmq} cover more, and run on RocketMQ too. */
+@Tag("smoke")
+class RocketMqIT {
+    private static final int PATIENCE_MS = (int) PATIENCE.toMillis();
+
+    private static EmbeddedCluster cluster;
+    private static HoldfastClient client;
+    private static DefaultMQProducer producer;
+    private final List<Runnable> shutdowns = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.ROCKETMQ, RunningCluster.KAFKA));
+        client = cluster.connect();
+        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
+        producer = started(new DefaultMQProducer("producers"));
+    }
+
+    @AfterEach
+    void disconnect() {
+        shutdowns.forEach(Runnable::run);
+    }
+
+    @AfterAll
+    static void stop() {
+        producer.shutdown();
+        client.close();
+        cluster.passed();
+        cluster.close();
+    }
+
+    @Test
+    void shouldShareATopicWithOtherProtocols() throws Exception {
+        create("shared");
+        String compressed = "订单".repeat(2_000);
+        producer.send(new Message("shared", "paid", "order-1", compressed.getBytes(UTF_8)));
+        try (Producer own = client.newProducer()) {
+            own.send(ProducerRecord.of("shared", "order-2".getBytes(UTF_8), "native".getBytes(UTF_8)))
+                    .join();
+        }
+
+        List<ConsumerRecord<String, String>> records = new ArrayList<>();
+        try (KafkaConsumer<String, String> kafka = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", cluster.kafkaAddress(1), "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            kafka.assign(List.of(new TopicPartition("shared", 0)));
+            kafka.poll(PATIENCE).forEach(records::add);
+        }
+        assertThat(records.get(0).key()).isEqualTo("order-1");
+        assertThat(records.get(0).value()).isEqualTo(compressed);
+        assertThat(records.get(0).headers().lastHeader("TAGS").value())
+                .asString(UTF_8)
+                .isEqualTo("paid");
+        assertThat(receive(consumer("shared", "shared"), 2))
+                .map(got -> got.getKeys() + " " + text(got))
+                .containsExactly("order-1 " + compressed, "order-2 native");
+    }
+
+    @Test
+    void shouldFilterABatchByTagsAndBySql() throws Exception {
+        create("filtered");
+        List<Message> batch = Stream.of("5", "50", "7", "500")
+                .map(text -> message("filtered", text))
+                .toList();
+        batch.forEach(message -> message.putUserProperty("amount", text(message)));
+        producer.send(batch);
+        DefaultMQPushConsumer byTags = consumer("by-tags", "filtered");
+        byTags.subscribe("filtered", "7 || 500");
+        DefaultMQPushConsumer bySql = consumer("by-sql", "filtered");
+        bySql.subscribe("filtered", MessageSelector.bySql("amount > 10"));
+
+        assertThat(receive(byTags, 2)).map(RocketMqIT::text).containsExactly("7", "500");
+        assertThat(receive(bySql, 2)).map(RocketMqIT::text).containsExactly("50", "500");
+    }
+
+    @Test
+    void shouldKeepTheOrderThroughAllBrokersAndResumeAGroup() throws Exception {
+        create("ordered");
+        for (MessageQueue queue : producer.fetchPublishMessageQueues("ordered")) {
+            producer.send(message("ordered", queue.getBrokerName()), queue);
+        }
+        DefaultMQPushConsumer first = consumer("ordered", "ordered");
+        assertThat(receive(first, 3)).map(RocketMqIT::text).containsExactly("holdfast-a", "holdfast-b", "holdfast-c");
+        first.shutdown();
+        producer.send(message("ordered", "later"));
+
+        awaitLag("ordered", 1);
+        assertThat(receive(consumer("ordered", "ordered"), 1))
+                .map(RocketMqIT::text)
+                .containsExactly("later");
+    }
+
+    @Test
+    void shouldRetryADelayedMessageAndKeepItAsADeadLetter() throws Exception {
+        create("failing");
+        Message poison = message("failing", "poison");
+        poison.setDelayTimeLevel(1);
+        String id = producer.send(poison).getMsgId();
+        List<MessageExt> attempts = new CopyOnWriteArrayList<>();
+        DefaultMQPushConsumer consumer = consumer("failing", "failing");
+        consumer.setMaxReconsumeTimes(1);
+        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+            attempts.addAll(messages);
+            context.setDelayLevelWhenNextConsume(1);
+            return ConsumeConcurrentlyStatus.RECONSUME_LATER;
+        });
+        consumer.start();
+
+        MessageExt dead = receive(consumer("operators", "%DLQ%failing"), 1).get(0);
+
+        assertThat(dead.getMsgId()).isEqualTo(id);
+        assertThat(attempts).map(MessageExt::getReconsumeTimes).containsOnly(0, 1);
+        assertThat(attempts.get(0).getStoreTimestamp())
+                .isGreaterThanOrEqualTo(attempts.get(0).getBornTimestamp() + 1_000);
+    }
+
+    @Test
+    void shouldDeliverOnlyCommittedHalfMessages() throws Exception {
+        create("payments");
+        TransactionMQProducer shop = new TransactionMQProducer("payments");
+        shop.setTransactionListener(new TransactionListener() {
+            @Override
+            public LocalTransactionState executeLocalTransaction(Message message, Object outcome) {
+                return (LocalTransactionState) outcome;
+            }
+
+            @Override
+            public LocalTransactionState checkLocalTransaction(MessageExt message) {
+                return text(message).equals("asked") ? COMMIT_MESSAGE : UNKNOW;
+            }
+        });
+        shutdowns.add(started(shop)::shutdown);
+
+        shop.sendMessageInTransaction(message("payments", "undecided"), UNKNOW);
+        shop.sendMessageInTransaction(message("payments", "rolled back"), ROLLBACK_MESSAGE);
+        shop.sendMessageInTransaction(message("payments", "committed"), COMMIT_MESSAGE);
+        shop.sendMessageInTransaction(message("payments", "asked"), UNKNOW);
+
+        assertThat(receive(consumer("payments", "payments"), 2))
+                .map(RocketMqIT::text)
+                .containsExactlyInAnyOrder("committed", "asked");
+    }
+
+    @Test
+    void shouldPassAReplyToItsCaller() throws Exception {
+        create("quotes");
+        CompletableFuture<Message> reply = new CompletableFuture<>();
+        producer.request(
+                message("quotes", "tea"),
+                new RequestCallback() {
+                    @Override
+                    public void onSuccess(Message message) {
+                        if (message != null) { // the client also reports that it has sent the request
+                            reply.complete(message);
+                        }
+                    }
+
+                    @Override
+                    public void onException(Throwable failure) {
+                        reply.completeExceptionally(failure);
+                    }
+                },
+                PATIENCE_MS);
+
+        Message request = receive(consumer("quotes", "quotes"), 1).get(0);
+        producer.send(MessageUtil.createReplyMessage(request, "3 euros".getBytes(UTF_8)));
+
+        assertThat(reply.thenApply(RocketMqIT::text)).succeedsWithin(PATIENCE).isEqualTo("3 euros");
+    }
+
+    @Test
+    void shouldRunTheProgramOfTheManual(@TempDir Path folder) throws Exception {
+        create("orders");
+        producer.send(message("orders", "open")); // the program waits only 3 s for a leader
+
+        DocumentedSection.of("protocols/rocketmq.md", "Send and consume")
+                .runJava(
+                        folder,
+                        "Orders",
+                        List.of(DefaultMQProducer.class, Message.class, RPCHook.class),
+                        cluster.rocketMqAddress(3));
+
+        awaitLag("billing", 0);
+    }
+
+    private static void awaitLag(String group, long lag) {
+        await(
+                "a lag of " + lag,
+                PATIENCE,
+                () -> client.consumerGroups().describe(group).partitions().stream()
+                        .map(ConsumerGroupDescription.Partition::lag)
+                        .toList()
+                        .equals(List.of(lag)));
+    }
+
+    private static void create(String topic) {
+        client.topics().create(topic, 1, 3);
+    }
+
+    private static <T extends DefaultMQProducer> T started(T sender) throws MQClientException {
+        sender.setNamesrvAddr(cluster.rocketMqAddress(1));
+        sender.setSendMsgTimeout(PATIENCE_MS);
+        sender.setMqClientApiTimeout(PATIENCE_MS);
+        sender.start();
+        return sender;
+    }
+
+    private DefaultMQPushConsumer consumer(String group, String topic) throws MQClientException {
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
+        consumer.setNamesrvAddr(cluster.rocketMqAddress(2));
+        consumer.setMqClientApiTimeout(PATIENCE_MS);
+        consumer.setAwaitTerminationMillisWhenShutdown(PATIENCE.toMillis());
+        consumer.subscribe(topic, "*");
+        shutdowns.add(consumer::shutdown);
+        return consumer;
+    }
+
+    /** Starts the consumer as an ordered one. */
+    private static List<MessageExt> receive(DefaultMQPushConsumer consumer, int count) throws MQClientException {
+        List<MessageExt> received = new CopyOnWriteArrayList<>();
+        consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+            received.addAll(messages);
+            return ConsumeOrderlyStatus.SUCCESS;
+        });
+        consumer.start();
+        await(count + " messages", PATIENCE, () -> received.size() >= count);
+        return received;
+    }
+
+    /** The text is the body and the tag. */
+    private static Message message(String topic, String text) {
+        return new Message(topic, text, text.getBytes(UTF_8));
+    }
+
+    private static String text(Message message) {
+        return new String(message.getBody(), UTF_8);
+    }
+}
