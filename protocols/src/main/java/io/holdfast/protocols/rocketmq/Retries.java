@@ -53,9 +53,10 @@ record Retries(PullGroups groups, TopicConfig config) {
                                 .orElseThrow(() -> new RocketMqError(
                                         Response.SYSTEM_ERROR, "send the whole message: its topic no longer has it")))
                 .thenCompose(failed -> {
-                    if (!position.isRetry()) {
-                        failed.properties().put(ORIGIN_TOPIC, topic);
-                    }
+                    // The first topic decides who may read the copy.
+                    boolean keepsOrigin =
+                            position.isRetry() || queue.isByGroup() || topic.equals(RocketMqNames.DLQ + group);
+                    failed.properties().merge(ORIGIN_TOPIC, topic, (first, own) -> keepsOrigin ? first : own);
                     failed.properties().putIfAbsent("ORIGIN_MESSAGE_ID", position.id(session.storeHost()));
                     long level = level(
                             failed.reconsumeTimes(),
@@ -102,8 +103,9 @@ record Retries(PullGroups groups, TopicConfig config) {
     private CompletableFuture<PublishResult> store(
             RequestContext context, String group, RocketMqMessage message, boolean isDead) {
         String origin = message.properties().get(ORIGIN_TOPIC);
-        if (origin == null) {
-            throw RocketMqError.illegalMessage("name the topic of a retried message in the property " + ORIGIN_TOPIC);
+        if (origin == null || origin.equals(RocketMqNames.RETRY + group) || origin.equals(RocketMqNames.DLQ + group)) {
+            throw RocketMqError.illegalMessage(
+                    "name the first topic of a retried message in the property " + ORIGIN_TOPIC);
         }
         groups.checkRead(context, RocketMqNames.source(origin));
         long nowMs = WallClock.millis();
