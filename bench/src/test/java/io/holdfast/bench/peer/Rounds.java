@@ -79,8 +79,12 @@ final class Rounds {
 
     /** Waits for up to half a minute, so that the compilers and the cleaning of one system do not slow the next one. */
     void awaitIdle() throws InterruptedException {
+        awaitIdle(30);
+    }
+
+    void awaitIdle(int secondsMax) throws InterruptedException {
         long usedMs = Long.MAX_VALUE;
-        for (int i = 0; i < 60 && usedMs > 100; i++) {
+        for (int i = 0; i < 2 * secondsMax && usedMs > 100; i++) {
             long before = servers.cpuMs();
             Thread.sleep(500);
             usedMs = servers.cpuMs() - before;
