@@ -6,6 +6,7 @@ import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.consumer.ConsumerGroupTable;
 import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
 import io.holdfast.consensus.dedup.DedupTable;
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.dedup.ReplicaMessageIds;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.producer.ProducerTable;
@@ -18,6 +19,7 @@ import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.relay.RelayTable;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.retained.RetainedTable;
+import io.holdfast.consensus.schedule.PreparedRecord;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.schedule.ScheduleResources;
 import io.holdfast.consensus.schedule.ScheduleTable;
@@ -75,7 +77,7 @@ public record PartitionComponents(
                 new ReplicaProducers(replica),
                 new ReplicaQueues(replica, subjects, stream, queues),
                 new ReplicaConsumerGroups(replica, consumerGroups),
-                new ReplicaSchedule(replica, schedules, (record, batch, ids) -> append(replica, record, batch, ids)),
+                new ReplicaSchedule(replica, schedules, (record, windowMs) -> append(replica, record, windowMs)),
                 new ReplicaMessageIds(replica),
                 new ReplicaTimestamps(
                         replica.log(), offset -> replica.ask(TimestampTable.TYPE, table -> table.from(offset))),
@@ -85,10 +87,18 @@ public record PartitionComponents(
     }
 
     private static CompletableFuture<Long> append(
-            PartitionReplica replica, ScheduledRecord record, ByteBuffer batch, BatchAppend.@Nullable Ids ids) {
+            PartitionReplica replica, ScheduledRecord record, long dedupWindowMs) {
         BatchAppend.Terms terms = BatchAppend.Terms.from(record.position())
-                .withIds(ids)
                 .withRelay(replica.relay().termsOfDue(record.relay()));
+        ByteBuffer batch = record.batch();
+        if (record.position().isPrepared()) {
+            PreparedRecord prepared = PreparedRecord.of(batch);
+            batch = prepared.committed();
+            if (dedupWindowMs > 0) {
+                terms = terms.withIds(
+                        new BatchAppend.Ids(List.of(MessageId.of(prepared.messageIdBytes())), dedupWindowMs));
+            }
+        }
         BatchAppend append = new BatchAppend(batch, null, terms);
         return replica.writes().append(append).thenApply(AppendResult::appendTimeMs);
     }

@@ -3,12 +3,10 @@ package io.holdfast.consensus.schedule;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Replica;
-import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.internal.v1.CancelCommand;
 import io.holdfast.internal.v1.CancelReply;
 import io.holdfast.internal.v1.PreparedDecision;
 import io.holdfast.v1.ErrorReason;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -34,15 +32,12 @@ public final class PreparedDecisions {
 
     /** @param dedupWindowMs of the topic; 0 if it has none */
     public CompletableFuture<Result> commit(long number, String messageId, long dedupWindowMs) {
-        return decide(number, messageId, true, (row, record) -> {
-            BatchAppend.Ids ids =
-                    dedupWindowMs == 0 ? null : new BatchAppend.Ids(List.of(record.dedupId()), dedupWindowMs);
-            return log.append(row, record.committed(), ids).thenApply(appendMs -> true);
-        });
+        return decide(
+                number, messageId, true, row -> log.append(row, dedupWindowMs).thenApply(appendMs -> true));
     }
 
     public CompletableFuture<Result> rollBack(long number, String messageId) {
-        return decide(number, messageId, false, (row, record) -> {
+        return decide(number, messageId, false, row -> {
             CancelCommand command = CancelCommand.newBuilder()
                     .addKeys(row.position().toKey())
                     .setRollsBack(true)
@@ -55,7 +50,7 @@ public final class PreparedDecisions {
 
     private interface Proposal {
         /** Completes with whether it has decided the record. */
-        CompletableFuture<Boolean> make(ScheduledRecord row, PreparedRecord record);
+        CompletableFuture<Boolean> make(ScheduledRecord row);
     }
 
     private CompletableFuture<Result> decide(long number, String messageId, boolean commits, Proposal proposal) {
@@ -102,9 +97,7 @@ public final class PreparedDecisions {
             return CompletableFuture.completedFuture(false);
         }
         PreparedRecord record = PreparedRecord.of(row.row());
-        return record.messageId().equals(messageId)
-                ? proposal.make(row, record)
-                : CompletableFuture.completedFuture(false);
+        return record.messageId().equals(messageId) ? proposal.make(row) : CompletableFuture.completedFuture(false);
     }
 
     private static Refusal notFound() {

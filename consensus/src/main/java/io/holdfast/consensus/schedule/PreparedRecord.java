@@ -6,7 +6,6 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
@@ -39,7 +38,7 @@ public record PreparedRecord(LogRecord record) {
     }
 
     public String messageId() {
-        return new String(header(HeaderNames.MESSAGE_ID), UTF_8);
+        return new String(messageIdBytes(), UTF_8);
     }
 
     public long preparedMs() {
@@ -57,14 +56,14 @@ public record PreparedRecord(LogRecord record) {
     }
 
     /** The batch for the log. It lacks the mark, so that a program that forwards the record does not prepare it again. */
-    ByteBuffer committed() {
+    public ByteBuffer committed() {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
         batch.add(without(HeaderNames.PREPARED_BY));
         return batch.build();
     }
 
-    MessageId dedupId() {
-        return MessageId.of(header(HeaderNames.MESSAGE_ID));
+    public byte[] messageIdBytes() {
+        return header(HeaderNames.MESSAGE_ID);
     }
 
     /** Equal for all attempts to prepare one message. Replicas store it, so a change needs a feature level. */

@@ -5,15 +5,12 @@ import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
 import io.holdfast.consensus.component.TableQuestion;
-import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.internal.v1.CancelCommand;
 import io.holdfast.internal.v1.CancelReply;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduled records of a replica. Gives {@link ScheduleCoordinator} access to the replica, and answers questions of operators. The
@@ -30,8 +27,8 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
 
     /** The log of the partition. */
     public interface Log {
-        /** Appends the batch in place of the record, if that is still scheduled. Completes with the time of the append. */
-        CompletableFuture<Long> append(ScheduledRecord record, ByteBuffer batch, BatchAppend.@Nullable Ids ids);
+        /** Appends the record if it is still scheduled. The window is for a prepared one. Completes with the time of the append. */
+        CompletableFuture<Long> append(ScheduledRecord record, long dedupWindowMs);
     }
 
     public ReplicaSchedule(Replica replica, ScheduleResources resources, Log log) {
@@ -124,6 +121,6 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
 
     @Override
     public CompletableFuture<Long> append(ScheduledRecord record) {
-        return log.append(record, record.batch(), null);
+        return log.append(record, 0);
     }
 }
