@@ -7,11 +7,16 @@ import static org.apache.rocketmq.client.producer.LocalTransactionState.COMMIT_M
 import static org.apache.rocketmq.client.producer.LocalTransactionState.ROLLBACK_MESSAGE;
 import static org.apache.rocketmq.client.producer.LocalTransactionState.UNKNOW;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.chaos.workload.RocketMqSocket;
+import io.holdfast.chaos.workload.RocketMqSocket.Request;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import java.io.EOFException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +45,10 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.RPCHook;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,6 +113,69 @@ class RocketMqIT {
         assertThat(receive(consumer("shared", "shared"), 2))
                 .map(got -> got.getKeys() + " " + text(got))
                 .containsExactly("order-1 " + compressed, "order-2 native");
+    }
+
+    @Test
+    void shouldCreateATopicForSendsThatDoNotWaitAndThenAdministerIt() throws Exception {
+        try (RocketMqSocket socket = new RocketMqSocket(cluster.rocketMqAddress(2), PATIENCE)) {
+            List<String> bodies = List.of("first", "large".repeat(60_000), "last");
+            for (String body : bodies) {
+                socket.write(Request.send("managed", 3, body));
+            }
+            for (int offset = 0; offset < bodies.size(); offset++) {
+                socket.next().confirmed();
+            }
+            for (int offset = 0; offset < bodies.size(); offset++) {
+                assertThat(socket.pull("managed", "managers", 3, offset, PATIENCE)
+                                .bodies())
+                        .startsWith(bodies.get(offset));
+            }
+
+            Map<String, ?> topic = Map.of("topic", "managed", "writeQueueNums", 5);
+            socket.ask(new Request(RequestCode.UPDATE_AND_CREATE_TOPIC, topic, ""))
+                    .confirmed();
+            socket.publish("managed", 4, "new");
+            String stats = socket.ask(new Request(RequestCode.GET_TOPIC_STATS_INFO, topic, ""))
+                    .confirmed()
+                    .body();
+            assertThat(TopicStatsTable.decode(stats.getBytes(UTF_8), TopicStatsTable.class)
+                            .getOffsetTable()
+                            .values())
+                    .map(TopicOffset::getMaxOffset)
+                    .containsExactlyInAnyOrder(0L, 0L, 0L, 3L, 1L);
+
+            socket.ask(new Request(RequestCode.DELETE_TOPIC_IN_BROKER, topic, ""))
+                    .confirmed();
+            socket.ask(new Request(RequestCode.DELETE_TOPIC_IN_NAMESRV, topic, ""))
+                    .confirmed();
+            assertThat(socket.ask(new Request(RequestCode.GET_TOPIC_CONFIG, topic, ""))
+                            .code())
+                    .isEqualTo(ResponseCode.TOPIC_NOT_EXIST);
+            socket.ask(new Request(
+                            RequestCode.DELETE_SUBSCRIPTIONGROUP,
+                            Map.of("groupName", "absent", "cleanOffset", true),
+                            ""))
+                    .confirmed();
+        }
+    }
+
+    @Test
+    void shouldEndOnlyTheConnectionOfABadFrame() throws Exception {
+        try (RocketMqSocket bad = new RocketMqSocket(cluster.rocketMqAddress(1), PATIENCE);
+                RocketMqSocket other = new RocketMqSocket(cluster.rocketMqAddress(1), PATIENCE)) {
+            assertThat(bad.ask(Request.send("any", 0, "x").with("properties", "x".repeat(300_000)))
+                            .remark())
+                    .contains("header of at most");
+            assertThatThrownBy(bad::next).isInstanceOfAny(EOFException.class, SocketException.class);
+
+            assertThat(other.ask(new Request(RequestCode.POP_MESSAGE, Map.of(), ""))
+                            .remark())
+                    .contains("does not support pop");
+            assertThat(other.ask(Request.send("no name", 0, "x")).remark()).contains("name a topic");
+            assertThat(other.ask(new Request(RequestCode.GET_BROKER_CLUSTER_INFO, Map.of(), ""))
+                            .body())
+                    .contains(cluster.rocketMqAddress(1));
+        }
     }
 
     @Test

@@ -28,8 +28,8 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
     /** A send waits for an election. An earlier error would cause a duplicate, and clients do not repeat all kinds of sends. */
     private CompletableFuture<Response> send(RocketMqSession session, SendRequest request) {
         PartitionPublisher publisher = session.publisher();
-        if (session
-                .isDraining()) { // an asynchronous send is repeated after a broken connection, but not after an error
+        // An asynchronous send is repeated after a broken connection, but not after an error.
+        if (session.isDraining()) {
             session.resetAfterReceipts();
             return Response.SENT.now();
         }
@@ -48,10 +48,9 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
         } else {
             return store(session, request, known);
         }
-        CompletableFuture<CompletableFuture<Response>> accepted = (pause == null
-                        ? topic
-                        : pause.thenCompose(ok -> topic))
-                .thenApplyAsync(found -> store(session, request, found), gateway.executor());
+        CompletableFuture<TopicView> ready = pause == null ? topic : pause.thenCompose(ok -> topic);
+        CompletableFuture<CompletableFuture<Response>> accepted =
+                ready.thenApplyAsync(found -> store(session, request, found), gateway.executor());
         session.connection().pauseUntil(accepted);
         return accepted.thenCompose(stored -> stored);
     }
@@ -99,8 +98,8 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
         if (message.properties().containsKey("TIMER_DEL_UNIQKEY")) {
             throw RocketMqError.unsupported("the recall of messages");
         }
-        if (!message.properties()
-                .containsKey(RocketMqMessage.CLUSTER)) { // otherwise a consumer passes on the request of another client
+        // A message that names the cluster was consumed before, so its request is that of another client.
+        if (!message.properties().containsKey(RocketMqMessage.CLUSTER)) {
             message.properties()
                     .computeIfPresent(ReplyRouter.CLIENT, (name, clientId) -> session.expectReplies(clientId));
         }
