@@ -74,7 +74,7 @@ final class ScheduleCommand extends CommandGroup {
                 ? schedules.listPrepared(topic, "", 1).totalRecords()
                 : 0;
         if (prepared > 0) {
-            Output.error("add --prepared to list the " + prepared + " prepared records among them");
+            Output.error("add --prepared to list the prepared records: " + prepared + " of the total");
         }
     }
 

@@ -14,6 +14,7 @@ import io.holdfast.v1.ScheduleServiceGrpc;
 import io.holdfast.v1.WatchPreparedRequest;
 import io.holdfast.v1.WatchPreparedResponse;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -72,7 +73,7 @@ class PreparedCheckerTest {
         private volatile StreamObserver<WatchPreparedResponse> watch;
 
         AskingNode() throws IOException {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(this)
                     .build()
                     .start();

@@ -8,6 +8,7 @@ import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.ScheduleAdmin;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -74,7 +75,7 @@ final class PreparedExamination {
 
     private void warn(PreparedBacklog backlog, List<String> groups) {
         String topic = backlog.topic();
-        Duration age = Duration.between(backlog.oldestPrepareTime(), now).withNanos(0);
+        Duration age = Duration.between(backlog.oldestPrepareTime(), now).truncatedTo(ChronoUnit.SECONDS);
         findings.warning(
                 "a prepared record of topic '" + topic + "' has waited " + TimeSpans.text(age) + " for a decision ("
                         + backlog.records() + " undecided in all)",
