@@ -9,15 +9,22 @@ import static org.apache.rocketmq.client.producer.LocalTransactionState.UNKNOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.Closer;
 import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.chaos.workload.RocketMqSocket.Request;
+import io.holdfast.chaos.workload.RocketMqSocket.Response;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionSettings;
 import java.io.EOFException;
+import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -303,6 +310,110 @@ class RocketMqIT {
                         cluster.rocketMqAddress(3));
 
         awaitLag("billing", 0);
+    }
+
+    @Test
+    void shouldShowMembersAndNameTheirConflicts() throws IOException {
+        create("left");
+        List<RocketMqSocket> sockets = new ArrayList<>();
+        try (Closer closer = Closer.create()) {
+            for (int node = 1; node <= 3; node++) {
+                for (String topic : List.of("left", "right")) {
+                    RocketMqSocket socket = closer.register(socket(cluster, node));
+                    socket.ask(Request.heartbeat("twin", topic, "mixed")).confirmed();
+                    sockets.add(socket);
+                }
+            }
+            sockets.get(0).ask(Request.commit("left", "mixed", 0, 0)).confirmed();
+            sockets.get(0).publish("left", 0, "unread");
+
+            awaitLag("mixed", 1);
+            assertThat(CommandLineRun.run(1, "doctor", "--address", cluster.address(1)))
+                    .contains("twin reads {left=*}, twin reads {right=*}", "share the client id twin");
+            assertThatThrownBy(() -> client.consumerGroups().delete("mixed")).hasMessageContaining("RocketMQ");
+        }
+        await(
+                "no members",
+                PATIENCE,
+                () -> client.consumerGroups().describe("mixed").members().isEmpty());
+    }
+
+    @Test
+    void shouldPullPastAbortedAndDeletedRecords() throws IOException {
+        client.topics().create("gaps", 1, 1);
+        try (RocketMqSocket socket = socket(cluster, 1);
+                Producer producer = client.newTransactionalProducer(
+                        new TransactionSettings("gaps", PATIENCE),
+                        ProducerSettings.builder().build())) {
+            Transaction aborted = producer.beginTransaction();
+            aborted.send(ProducerRecord.of("gaps", new byte[1], new byte[1])).join();
+            assertThat(socket.pull("gaps", "gaps", 0, 0, Duration.ZERO).nextOffset())
+                    .isZero();
+            aborted.abort();
+            RocketMqSocket.Pulled gap = socket.pull("gaps", "gaps", 0, 0, PATIENCE);
+            assertThat(gap.bodies()).isEmpty();
+            assertThat(gap.nextOffset()).isOne();
+
+            socket.publish("gaps", 0, "kept");
+            client.topics().trim(io.holdfast.client.TopicPartition.of("gaps", 0), 1);
+            Response moved = socket.ask(Request.pull("gaps", "gaps", 0, 0, Duration.ZERO));
+            assertThat(moved.code()).isEqualTo(21);
+            assertThat(socket.pull(
+                                    "gaps",
+                                    "gaps",
+                                    0,
+                                    moved.fields().get("nextBeginOffset").asLong(),
+                                    Duration.ZERO)
+                            .bodies())
+                    .containsExactly("kept");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepLocksAndOffsetsWhenEachNodeRestarts() throws IOException {
+        try (EmbeddedCluster three = EmbeddedCluster.startWith(3, List.of(RunningCluster.ROCKETMQ))) {
+            try (RocketMqSocket socket = socket(three, 1);
+                    HoldfastClient admin = three.connect()) {
+                await(
+                        "feature level 4",
+                        PATIENCE,
+                        () -> admin.cluster().describe().featureLevel() >= 4);
+                socket.publish("locked", 0, "a");
+                socket.ask(Request.pull("locked", "g", 0, 0, Duration.ZERO)
+                                .with("sysFlag", 1)
+                                .with("commitOffset", 1))
+                        .confirmed();
+                assertThat(socket.ask(locks(41, "first")).body()).contains("locked");
+            }
+            for (int node = 1; node <= 3; node++) {
+                three.restart(node);
+                try (RocketMqSocket socket = socket(three, node % 3 + 1)) {
+                    assertThat(socket.ask(locks(41, "first")).confirmed().body())
+                            .contains("locked");
+                    assertThat(socket.ask(locks(41, "second")).confirmed().body())
+                            .doesNotContain("locked");
+                    assertThat(socket.committed("locked", "g", 0)).isOne();
+                }
+            }
+            try (RocketMqSocket socket = socket(three, 1)) {
+                socket.ask(locks(42, "first")).confirmed();
+                assertThat(socket.ask(locks(41, "second")).body()).contains("locked");
+            }
+            three.passed();
+        }
+    }
+
+    private static Request locks(int code, String member) {
+        return new Request(
+                code,
+                Map.of(),
+                "{\"consumerGroup\":\"g\",\"clientId\":\"" + member
+                        + "\",\"mqSet\":[{\"topic\":\"locked\",\"queueId\":0}]}");
+    }
+
+    private static RocketMqSocket socket(RunningCluster of, int node) throws IOException {
+        return new RocketMqSocket(of.rocketMqAddress(node), PATIENCE);
     }
 
     private static void awaitLag(String group, long lag) {

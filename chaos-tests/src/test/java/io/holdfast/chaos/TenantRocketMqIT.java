@@ -79,6 +79,31 @@ class TenantRocketMqIT extends TenantConnections {
                 .containsExactly("first");
     }
 
+    @Test
+    void shouldKeepRetriesApartInAGroupThatTenantsShare() throws IOException {
+        RocketMqSocket bank = keep(secured.rocketMq(client, BANK));
+        RocketMqSocket shop = keep(secured.rocketMq(client, SHOP));
+        for (String tenant : List.of(SHOP, BANK)) {
+            administer("holdfast permission grant " + tenant + " consume --group common");
+        }
+        Request foreign = Request.send("%RETRY%common", 0, "foreign");
+        assertThat(shop.ask(foreign).code()).isEqualTo(ResponseCode.MESSAGE_ILLEGAL);
+        shop.ask(foreign.with("properties", "RETRY_TOPIC\1shop%jobs\2")).confirmed();
+        bank.ask(Request.send("%RETRY%common", 0, "own").with("properties", "RETRY_TOPIC\1bank%jobs\2"))
+                .confirmed();
+
+        for (Request request : List.of(
+                Request.pull("%RETRY%common", "common", 0, 1, Duration.ZERO),
+                sendBack("%RETRY%common", "shop%g").with("offset", 1))) {
+            assertThat(shop.ask(request).code()).as("%s", request).isEqualTo(ResponseCode.NO_PERMISSION);
+        }
+        bank.ask(Request.heartbeat("teller", "bank%jobs", "common")).confirmed();
+        assertThat(bank.pull("%RETRY%common", "common", 0, 0, Duration.ZERO).bodies())
+                .containsExactly("own");
+        assertThat(shop.ask(Request.commit("%RETRY%common", "common", 0, 2)).code())
+                .isEqualTo(ResponseCode.NO_PERMISSION);
+    }
+
     private static List<Request> ofTopic(String topic) {
         Map<String, ?> fields = Map.of(
                 "topic", topic, "queueId", 0, "timestamp", 0, "readQueueNums", 8, "writeQueueNums", 8, "perm", 6);
