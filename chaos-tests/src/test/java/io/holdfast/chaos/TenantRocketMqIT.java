@@ -42,7 +42,7 @@ class TenantRocketMqIT extends TenantConnections {
         bank.ask(Request.heartbeat("teller", "bank%jobs", "bank%g")).confirmed();
         bank.ask(Request.commit("bank%jobs", "bank%g", 0, 1)).confirmed();
         bank.ask(sendBack("bank%jobs", "bank%g")).confirmed();
-        shop.publish("shop%jobs", 0, "own");
+        shop.publish("shop%jobs", 0, "own".repeat(100_000)); // its key must count before the body arrives
 
         SoftAssertions each = new SoftAssertions();
         for (List<Request> requests : List.of(
