@@ -245,7 +245,8 @@ class ConsoleCommandsIT extends HealthyCluster {
                         linesWith(name, "user", "list"),
                         linesWith(name, "permission", "list"))
                 .replace(name, "NAME")
-                .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME");
+                .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME")
+                .replaceAll("\"\\d{13}\"", "TIME");
     }
 
     private static String records(String name) {
