@@ -51,6 +51,8 @@ interface Part {
                 new MessageIdPart(),
                 new SchemaPart(),
                 new ClockPart(),
-                new SchedulePart());
+                new SchedulePart(),
+                new PreparedPart(),
+                new RocketMqPart());
     }
 }

@@ -49,7 +49,7 @@ final class SchedulePart implements Part {
     /** The manual promises no ids. */
     @Override
     public void see(Site site, View view) {
-        for (Topic topic : site.commonTopics()) {
+        for (Topic topic : site.visibleTopics()) {
             view.putAll(
                     "scheduled records of " + topic.name(),
                     scheduled(site, topic).stream()
@@ -80,7 +80,7 @@ final class SchedulePart implements Part {
         });
     }
 
-    private static long ends(Site site, Topic topic) {
+    static long ends(Site site, Topic topic) {
         return site.client().topics().offsets(topic.name(), Position.latest()).stream()
                 .mapToLong(Long::longValue)
                 .sum();

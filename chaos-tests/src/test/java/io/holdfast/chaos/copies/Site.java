@@ -43,7 +43,8 @@ final class Site implements AutoCloseable {
     private final HoldfastClient client;
 
     Site(int nodes) throws IOException {
-        cluster = EmbeddedCluster.startWith(nodes, List.of(RunningCluster.MQTT, RunningCluster.KAFKA));
+        cluster = EmbeddedCluster.startWith(
+                nodes, List.of(RunningCluster.MQTT, RunningCluster.KAFKA, RunningCluster.ROCKETMQ));
         client = HoldfastClient.connect(
                 ClientSettings.builder(address()).requestTimeout(PATIENCE).build());
         await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
