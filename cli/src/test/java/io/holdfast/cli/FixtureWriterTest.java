@@ -286,6 +286,31 @@ class FixtureWriterTest {
         }
     }
 
+    @Test
+    void writePreparedRecordsAndLocks() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("prepared"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_ROCKETMQ_PORT", String.valueOf(StoredLocks.PORT)));
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level >= 4) {
+                    new StoredPrepared(client, "checkpoint").write();
+                    new StoredLocks(node.host(), "checkpoint").write();
+                    node.stop(PATIENCE);
+                    cluster.start(PATIENCE);
+                    new StoredPrepared(client, "log").write();
+                    new StoredLocks(node.host(), "log").write();
+                    keepWithBackup(node, level, "prepared");
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     /** Sessions and retained messages in a checkpoint and in the log after it, and their backup. */
     @Test
     void writeSessions() throws Exception {

@@ -251,6 +251,34 @@ class FixturesTest {
         }
     }
 
+    @Test
+    void shouldOpenPreparedRecordsAndLocks() throws Exception {
+        List<String> topics = List.of("checkpoint", "log");
+        try (Node node = OneNode.start(
+                        unzip(4, "ratis-prepared"), host, StoredLocks.SETTING, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            for (String topic : topics) {
+                new StoredLocks(host, topic).assertKept();
+            }
+            for (String topic : topics) {
+                new StoredPrepared(client, topic).assertDecisionsKept();
+                new StoredPrepared(client, topic).assertCommitsOnce();
+                client.topics().delete(topic);
+            }
+
+            CommandRun.output(
+                    "backup",
+                    "restore",
+                    unzip(4, "prepared-backup").toString(),
+                    "--topic",
+                    "log",
+                    "-a",
+                    node.address());
+
+            new StoredPrepared(client, "log").assertCommitsOnce();
+        }
+    }
+
     private void openAndRestore(int level, String name, BiConsumer<HoldfastClient, String> check) throws Exception {
         List<String> topics = List.of("checkpoint", "log");
         try (Node node = OneNode.start(unzip(level, "ratis-" + name), host, "partitions.engine=ratis");
