@@ -24,6 +24,7 @@ import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.WebSocketMessages;
 import io.holdfast.chaos.gateway.Operations.Need;
 import io.holdfast.chaos.gateway.Operations.Row;
+import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.Credentials;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorAdmin;
@@ -997,6 +998,24 @@ class GatewaysIT {
             anonymous.send("10 'MQTT 04 02 0000 '").expect("20 00 05");
             guessing.send(named + "'guessed").expectStart("20 00 86");
         }
+    }
+
+    /** The protocol has no request for a login, and an unknown client gets little memory. */
+    @Test
+    void shouldAcceptALargeFirstRequestOfRocketMqWithAKeyOrACertificate() throws Exception {
+        Scene scene = scene(Protocol.GRPC);
+        scene.createTopic();
+        Login login = newUser(scene);
+        client.security().grant(publishAndConsume(login, ResourceType.TOPIC, scene.name));
+        try (RocketMqSocket withKey = login.rocketMq(client);
+                RocketMqSocket withCertificate = new RocketMqSocket(
+                                cluster.rocketMqAddress(Login.NODE), RunningCluster.PATIENCE)
+                        .secured(login.tlsWithCertificate(), "")) {
+            withKey.publish(scene.name, 0, "x".repeat(300_000));
+            withCertificate.publish(scene.name, 0, "x".repeat(300_001));
+        }
+
+        assertThat(scene.values()).map(String::length).containsExactly(1, 1, 300_000, 300_001);
     }
 
     @Test
