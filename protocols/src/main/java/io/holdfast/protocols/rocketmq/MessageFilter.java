@@ -17,7 +17,9 @@ import java.util.function.Predicate;
 record MessageFilter(String text, Predicate<Map<String, String>> condition) {
     static final String TAG = "TAG";
     static final MessageFilter ALL = new MessageFilter("*", properties -> true);
-    static final int CHARACTERS_MAX = 8192;
+
+    /** Has room for the longest tag of a message. SQL has the lower limit of all selectors. */
+    static final int CHARACTERS_MAX = 32_768;
 
     private static final int PARSE_FAILED = 23;
     private static final int HEAP_BYTES_PER_CHARACTER = 32;

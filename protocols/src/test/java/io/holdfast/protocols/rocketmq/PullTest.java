@@ -15,6 +15,15 @@ import org.junit.jupiter.api.Test;
 
 class PullTest {
     @Test
+    void shouldFilterByATagThatFillsTheProperties() {
+        String tag = "a".repeat(32_000);
+
+        assertThat(MessageFilter.parse("TAG", tag).condition())
+                .accepts(Map.of("TAGS", tag))
+                .rejects(Map.of("TAGS", "a"));
+    }
+
+    @Test
     void shouldContinueAtTheFirstMessageThatDoesNotFit() {
         Pull.Page page = page(
                 MessageFilter.parse("TAG", " a||b "),
