@@ -6,6 +6,7 @@
 #   SERVER=rocketmq chaos-tests/compat/rocketmq/programs.sh
 #
 # An expected line that begins with the name of a server holds only for that server.
+# The clients wait only 3 s for an answer, so use an idle machine.
 # Needs iproute2, and root for a network namespace. The logs are in the folder target. The variable HOLDFAST names another launcher.
 set -eu
 # shellcheck source=servers.sh
@@ -27,11 +28,15 @@ for program in "$@"; do
   fetch "$libraries"
 done
 isolate "$@"
-start_server 3
 for program in "$@"; do
   describe "$program"
   [ -d "$work/$libraries" ] || compile "$libraries" "$sources/programs" "$sources/${main%.*}"
+done
+start_server 3
+for program in "$@"; do
+  describe "$program"
   start_java "$libraries" "$main" "$program" "$work/$program.txt" > "$work/$program.log" 2>&1
+  sleep 20 # it starts its clients meanwhile
 done
 
 failed=0

@@ -12,6 +12,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQAdminImpl;
 import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
@@ -25,6 +26,9 @@ import org.apache.rocketmq.common.message.MessageQueue;
 public record Topic(String name) {
     public static final String ADDRESS = "127.0.0.1:9876";
     static final DefaultMQProducer PRODUCER = started(new DefaultMQProducer("producers"));
+    private static final MQAdminImpl ADMIN = MQClientManager.getInstance()
+            .getOrCreateMQClientInstance(started(new DefaultMQProducer("operators")))
+            .getMQAdminImpl();
 
     private static <T extends DefaultMQProducer> T started(T producer) {
         producer.setNamesrvAddr(ADDRESS);
@@ -40,33 +44,28 @@ public record Topic(String name) {
         return new String(message.getBody(), UTF_8);
     }
 
-    /** Returns the queues, as consumers see them. */
+    /** Returns the queues when each answers. Topics are created one at a time, as an operator would. */
     public List<MessageQueue> create(int queues) throws Exception {
-        Inbox.await(() -> {
-            try {
-                PRODUCER.getDefaultMQProducerImpl().createTopic("TBW102", name, queues);
-            } catch (MQClientException e) { // a client that has just started can be too slow for its own timeout
-                e.printStackTrace();
-                return false;
-            }
-            return !queues().isEmpty();
-        });
-        return queues();
+        synchronized (ADMIN) {
+            Inbox.await(() -> {
+                try {
+                    ADMIN.createTopic("TBW102", name, queues);
+                    for (MessageQueue queue : queues()) {
+                        ADMIN.maxOffset(queue);
+                    }
+                    return true;
+                } catch (MQClientException e) { // a timeout, or the name server does not know the topic yet
+                    e.printStackTrace();
+                    return false;
+                }
+            });
+            return queues();
+        }
     }
 
-    /** Empty while the name server does not know the topic. */
-    List<MessageQueue> queues() {
-        try {
-            return MQClientManager.getInstance()
-                    .getOrCreateMQClientInstance(PRODUCER)
-                    .getMQAdminImpl()
-                    .fetchSubscribeMessageQueues(name)
-                    .stream()
-                    .sorted()
-                    .toList();
-        } catch (MQClientException e) {
-            return List.of();
-        }
+    /** As consumers see them. */
+    List<MessageQueue> queues() throws MQClientException {
+        return ADMIN.fetchSubscribeMessageQueues(name).stream().sorted().toList();
     }
 
     /** The text is the body and the tag. */

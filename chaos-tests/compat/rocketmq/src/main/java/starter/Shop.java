@@ -80,10 +80,7 @@ public class Shop {
             template.syncSend("reminders", "now");
             return shop.getBean(Reminders.class).inbox.take(2);
         });
-        cases.start("request and reply", unused -> {
-            Thread.sleep(35_000); // RocketMQ can reply only after the producer's next heartbeat
-            return template.sendAndReceive("quotes", "tea", String.class, 60_000);
-        });
+        cases.start("request and reply", unused -> template.sendAndReceive("quotes", "tea", String.class, 60_000));
         cases.start("broadcast", unused -> {
             template.syncSend("prices", "new list");
             return shop.getBean(Prices.class).inbox.take(1);

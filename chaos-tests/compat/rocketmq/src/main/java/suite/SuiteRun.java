@@ -31,15 +31,23 @@ public final class SuiteRun {
             Runtime.getRuntime().halt(notPassed.isEmpty() ? 0 : 1);
         }));
 
-        run(notPassed, test -> results.println("passed " + module + "/" + test));
+        // The tests of Spring share one listener, whose answers each of them sets.
+        run(
+                notPassed,
+                module.equals("e2e-spring") ? "same_thread" : "concurrent",
+                test -> results.println("passed " + module + "/" + test));
         // Some tests race for static fields, so the suite's own build repeats a failed test once too.
-        run(notPassed, test -> results.println("passed " + module + "/" + test + " at the second attempt"));
+        run(
+                notPassed,
+                "same_thread",
+                test -> results.println("passed " + module + "/" + test + " at the second attempt"));
         System.exit(0);
     }
 
     /** Removes the tests that pass from the set. */
-    private static void run(Set<String> notPassed, Consumer<String> report) {
+    private static void run(Set<String> notPassed, String modeInClass, Consumer<String> report) {
         LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
+                .configurationParameter("junit.jupiter.execution.parallel.mode.default", modeInClass)
                 .configurationParameter("junit.jupiter.execution.parallel.config.strategy", "fixed")
                 .configurationParameter("junit.jupiter.execution.parallel.config.fixed.parallelism", "16")
                 .configurationParameter("junit.jupiter.execution.parallel.config.fixed.max-pool-size", "24")
