@@ -18,6 +18,7 @@ import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientManager;
+import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -157,7 +158,12 @@ final class Consumers {
         DefaultMQPullConsumer puller = new Topic(topic.name() + "-pull").pullConsumer();
         // A client refuses SQL until a heartbeat has told it the broker's version.
         puller.maxOffset(queue);
-        MQClientManager.getInstance().getOrCreateMQClientInstance(puller).sendHeartbeatToAllBrokerWithLock();
+        MQClientInstance instance = MQClientManager.getInstance().getOrCreateMQClientInstance(puller);
+        Inbox.await(() -> {
+            instance.sendHeartbeatToAllBrokerWithLock();
+            var broker = instance.findBrokerAddressInSubscribe(queue.getBrokerName(), 0, true);
+            return broker.getBrokerVersion() > 0;
+        });
         for (String filter : FILTERS) {
             results.append("\n  ").append(filter).append(": ");
             try {
