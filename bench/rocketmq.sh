@@ -46,7 +46,7 @@ start_server() {
 start_broker() {
   cat > "$rocketmq/data/$1.properties" <<C
 namesrvAddr=$name_server
-brokerName=bench
+brokerName=broker-a
 brokerId=$1
 brokerRole=$2
 brokerIP1=127.0.0.1
