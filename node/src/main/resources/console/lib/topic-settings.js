@@ -12,6 +12,7 @@ export function retention(config) {
     Number(config.retainBytes) > 0 ? `${bytes(config.retainBytes)} a partition` : '',
     config.compaction ? 'the last record of each key' : '',
     { INTEREST: 'until all groups are done', WORK_QUEUE: 'until its group is done' }[config.settled] ?? '',
+    config.keepSettledFor ? `settled records for ${duration(seconds(config.keepSettledFor))}` : '',
   ].filter(Boolean);
   return limits.length === 0 ? 'everything' : limits.join(', ');
 }
@@ -39,6 +40,8 @@ const isNoLimit = (text) => /^(0+\s*[a-z]*)?$/i.test(text);
 export const settingsFields = (config = {}) => html`
   <label>Store the subjects <input name="subjects" placeholder="none, or orders.> refunds.*" autocomplete="off" .value=${subjectsValue(config)}></label>
   <label>Keep records for <input name="retainFor" placeholder="no limit, or 7d" ?disabled=${Boolean(config.stream)} .value=${spanValue(config.retainFor)}></label>
+  <label>Keep settled records for at least <input name="keepSettledFor" placeholder="no minimum, or 4h" ?disabled=${Boolean(config.stream)}
+    .value=${spanValue(config.keepSettledFor)}></label>
   <label>Largest size of a partition <input name="retainBytes" placeholder="no limit, or 10GiB" ?disabled=${Boolean(config.stream)}
     .value=${sizeValue(config.retainBytes)}></label>
   <label>Ignore repeated message ids within <input name="dedupWindow" placeholder="never, or 1h" .value=${spanValue(config.dedupWindow)}></label>
@@ -48,6 +51,8 @@ export const settingsFields = (config = {}) => html`
   <label>Refuse timestamps older than <input name="timestampBeforeMax" placeholder="no limit, or 7d" .value=${spanValue(config.timestampBeforeMax)}></label>
   <label>Refuse timestamps ahead by more than <input name="timestampAfterMax" placeholder="no limit, or 1h" .value=${spanValue(config.timestampAfterMax)}></label>
   <label class="check"><input type="checkbox" name="stampAppendTime" ?checked=${Boolean(config.stampAppendTime)}> Use the time of the append as the timestamp</label>
+  <label class="check"><input type="checkbox" name="deduplicate" ?checked=${Boolean(config.deduplicate)}> Store each numbered record of a producer once</label>
+  <label class="check"><input type="checkbox" name="partitioned" ?checked=${Boolean(config.partitioned)}> Always partitioned for Pulsar's clients</label>
   <label class="check"><input type="checkbox" name="kafkaPartitioner" ?checked=${hasKafkaPartitioner(config)} ?disabled=${exists(config)}>
     Place keys as Kafka's producers do (cannot be changed later)</label>`;
 
@@ -63,12 +68,12 @@ export function changedSettings(values, config = {}) {
     const typed = (values[name] ?? '').trim();
     set(name, typed, shown(config[name]), isNoLimit(typed) ? null : typed);
   };
-  ['retainFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax'].forEach((name) => setLimit(name, spanValue));
+  ['retainFor', 'keepSettledFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax'].forEach((name) => setLimit(name, spanValue));
   ['retainBytes', 'maxMessageBytes'].forEach((name) => setLimit(name, sizeValue));
   const subjects = (values.subjects ?? '').split(' ').filter(Boolean);
   set('subjects', subjects.join(' '), subjectsValue(config), subjects);
   set('compaction', Boolean(values.compact), Boolean(config.compaction), values.compact ? {} : null);
-  set('stampAppendTime', Boolean(values.stampAppendTime), Boolean(config.stampAppendTime), Boolean(values.stampAppendTime));
+  ['stampAppendTime', 'deduplicate', 'partitioned'].forEach((name) => set(name, Boolean(values[name]), Boolean(config[name]), Boolean(values[name])));
   if (!exists(config) && values.kafkaPartitioner) {
     changed.partitioner = 'KAFKA';
   }
@@ -93,6 +98,11 @@ export function settingsOptions(changed) {
     'timestamp-after-max': time(changed.timestampAfterMax),
     'stamp-append-time': changed.stampAppendTime === true,
     'no-stamp-append-time': changed.stampAppendTime === false,
+    'keep-settled-for': time(changed.keepSettledFor),
+    deduplicate: changed.deduplicate === true,
+    'no-deduplicate': changed.deduplicate === false,
+    partitioned: changed.partitioned === true,
+    'no-partitioned': changed.partitioned === false,
   };
 }
 

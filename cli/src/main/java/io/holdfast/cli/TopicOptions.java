@@ -82,6 +82,14 @@ public final class TopicOptions {
     Settled settled;
 
     @Option(
+            names = "--keep-settled-for",
+            converter = Times.class,
+            paramLabel = "TIME",
+            description = "With --settled: keep a settled record until it is this old, such as 4h. Default: 0s.")
+    @Nullable
+    Duration keepSettledFor;
+
+    @Option(
             names = "--protect-unsettled",
             negatable = true,
             description = "Never delete a record before all groups have settled it. A full partition then refuses"
@@ -105,6 +113,20 @@ public final class TopicOptions {
                     + " 0s means never. Default: never.")
     @Nullable
     Duration dedupWindow;
+
+    @Option(
+            names = "--deduplicate",
+            negatable = true,
+            description = "Store each numbered record of a named producer once, such as those of Pulsar's clients.")
+    @Nullable
+    Boolean deduplicate;
+
+    @Option(
+            names = "--partitioned",
+            negatable = true,
+            description = "Pulsar's clients see a partitioned topic even if it has only one partition.")
+    @Nullable
+    Boolean partitioned;
 
     @Option(
             names = "--publish-rate",
@@ -228,6 +250,11 @@ public final class TopicOptions {
         if (settled != null) {
             config.settled(SettledRetention.valueOf(settled.name().toUpperCase(Locale.ROOT)));
         }
+        if (keepSettledFor != null) {
+            config.keepSettledFor(keepSettledFor.isZero() ? null : keepSettledFor);
+        }
+        Optional.ofNullable(deduplicate).ifPresent(config::deduplicate);
+        Optional.ofNullable(partitioned).ifPresent(config::partitioned);
         if (protectUnsettled != null) {
             config.protectUnsettled(protectUnsettled);
         }
@@ -331,6 +358,9 @@ public final class TopicOptions {
             case WORK_QUEUE -> text.append(", a work queue");
             default -> {}
         }
+        if (config.keepSettledFor() != null) {
+            text.append(", settled records kept for ").append(TimeSpans.text(config.keepSettledFor()));
+        }
         if (config.protectUnsettled()) {
             text.append(", unsettled records protected");
         }
@@ -363,6 +393,12 @@ public final class TopicOptions {
             text.append(", batches of at most ")
                     .append(config.maxMessageBytes())
                     .append(" bytes");
+        }
+        if (config.partitioned()) {
+            text.append(", partitioned for Pulsar's clients");
+        }
+        if (config.deduplicate()) {
+            text.append(", numbered records deduplicated");
         }
         if (config.stampAppendTime()) {
             text.append(", append times as timestamps");

@@ -171,6 +171,15 @@ public final class HoldfastClient implements AutoCloseable {
         return producer(settings, null);
     }
 
+    /**
+     * Opens a producer that numbers its records. An earlier producer with this name can no longer write to the partition.
+     *
+     * @throws HoldfastException INVALID_REQUEST unless the topic has {@code deduplicate}
+     */
+    public NumberedProducer newNumberedProducer(String name, TopicPartition partition) {
+        return new NumberedProducer(calls, name, partition);
+    }
+
     /** The same as {@link #newTransactionalProducer(TransactionSettings, ProducerSettings)} with the default settings. */
     public Producer newTransactionalProducer(String transactionalId) {
         return newTransactionalProducer(TransactionSettings.of(transactionalId), ProducerSettings.DEFAULT);

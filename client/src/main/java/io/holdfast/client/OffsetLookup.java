@@ -7,6 +7,7 @@ import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.PartitionOffset;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,14 @@ final class OffsetLookup {
                         ? ends.get(i).getRecordsBefore()
                         : Math.max(0, ends.get(i).getOffset() - ends.get(i).getSkippedBefore() - starts.get(i)))
                 .sum();
+    }
+
+    OptionalLong last(TopicPartition partition) {
+        PartitionOffset end = lookUp(request(List.of(partition), Position.latest())
+                        .setFindLast(true)
+                        .build())
+                .get(0);
+        return end.hasLastOffset() ? OptionalLong.of(end.getLastOffset()) : OptionalLong.empty();
     }
 
     List<List<Long>> skipped(List<TopicPartition> partitions) {

@@ -15,6 +15,7 @@ import io.holdfast.v1.TrimTopicRequest;
 import io.holdfast.v1.UpdateTopicRequest;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -118,21 +119,27 @@ public final class TopicAdmin {
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
                 .setUpdateMask(TopicMessages.allSettings(config));
+        return updateKnown(request.build());
+    }
 
+    private Topic updateKnown(UpdateTopicRequest request) {
         try {
-            return update(request.build());
+            return update(request);
         } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.INVALID_REQUEST || !TopicMessages.hasOnlyFirstSettings(request.getConfig())) {
+            if (e.reason() != ErrorReason.INVALID_REQUEST || !e.getMessage().contains("update_mask")) {
                 throw e;
             }
             // An older node refuses names of settings that it does not know.
-            return update(request.setUpdateMask(TopicMessages.FIRST_SETTINGS).build());
+            return updateKnown(request.toBuilder()
+                    .setUpdateMask(TopicMessages.forOlderNodes(request.getUpdateMask(), request.getConfig())
+                            .orElseThrow(() -> e))
+                    .build());
         }
     }
 
     /** Throws what {@link #update(String, TopicConfig)} would throw, and changes nothing. */
     public void validateUpdate(String name, TopicConfig config) {
-        Plans.check(() -> update(UpdateTopicRequest.newBuilder()
+        Plans.check(() -> updateKnown(UpdateTopicRequest.newBuilder()
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
                 .setUpdateMask(TopicMessages.allSettings(config))
@@ -255,6 +262,11 @@ public final class TopicAdmin {
     /** The offset of a position in a partition. */
     public long offset(TopicPartition partition, Position at) {
         return lookup.offset(partition, at);
+    }
+
+    /** The offset of the last committed record that a partition has; empty if it has none, or if the nodes are too old to say. */
+    public OptionalLong lastOffset(TopicPartition partition) {
+        return lookup.last(partition);
     }
 
     /** How many records these partitions have before a position. For a large compacted log, it can be an upper bound. */

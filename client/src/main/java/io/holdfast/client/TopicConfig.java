@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  *     one of the subjects
  * @param stream makes a new topic a stream, with one partition. null: it is none, or in an update: its limits stay
  * @param ephemeral a new topic is deleted with its last queue group. An update cannot change it
+ * @param partitioned Pulsar's clients see a partitioned topic even if it has only one partition
+ * @param keepSettledFor {@code settled} deletes no record that is younger than this. null: it deletes them at once
+ * @param deduplicate the topic accepts a {@link NumberedProducer}, and drops the repeated messages of Pulsar's producers
  */
 public record TopicConfig(
         int partitions,
@@ -59,7 +62,10 @@ public record TopicConfig(
         Map<String, String> kafkaSettings,
         List<String> subjects,
         @Nullable StreamConfig stream,
-        boolean ephemeral) {
+        boolean ephemeral,
+        boolean partitioned,
+        @Nullable Duration keepSettledFor,
+        boolean deduplicate) {
 
     public TopicConfig {
         subjects = List.copyOf(subjects);
@@ -139,6 +145,52 @@ public record TopicConfig(
                 false);
     }
 
+    /** Without {@code partitioned}, {@code keepSettledFor} and {@code deduplicate}. */
+    public TopicConfig(
+            int partitions,
+            int replicas,
+            @Nullable Duration retainFor,
+            long retainBytes,
+            SettledRetention settled,
+            boolean protectUnsettled,
+            boolean rejectWhenFull,
+            @Nullable Duration dedupWindow,
+            @Nullable Compaction compaction,
+            long publishBytesPerSecond,
+            Partitioner partitioner,
+            @Nullable Integer maxMessageBytes,
+            boolean stampAppendTime,
+            @Nullable Duration timestampBeforeMax,
+            @Nullable Duration timestampAfterMax,
+            Map<String, String> kafkaSettings,
+            List<String> subjects,
+            @Nullable StreamConfig stream,
+            boolean ephemeral) {
+        this(
+                partitions,
+                replicas,
+                retainFor,
+                retainBytes,
+                settled,
+                protectUnsettled,
+                rejectWhenFull,
+                dedupWindow,
+                compaction,
+                publishBytesPerSecond,
+                partitioner,
+                maxMessageBytes,
+                stampAppendTime,
+                timestampBeforeMax,
+                timestampAfterMax,
+                kafkaSettings,
+                subjects,
+                stream,
+                ephemeral,
+                false,
+                null,
+                false);
+    }
+
     public static Builder builder() {
         return new Builder();
     }
@@ -165,6 +217,9 @@ public record TopicConfig(
         builder.subjects = subjects;
         builder.stream = stream;
         builder.ephemeral = ephemeral;
+        builder.partitioned = partitioned;
+        builder.keepSettledFor = keepSettledFor;
+        builder.deduplicate = deduplicate;
         return builder;
     }
 
@@ -189,6 +244,9 @@ public record TopicConfig(
         private List<String> subjects = List.of();
         private @Nullable StreamConfig stream;
         private boolean ephemeral;
+        private boolean partitioned;
+        private @Nullable Duration keepSettledFor;
+        private boolean deduplicate;
 
         private Builder() {}
 
@@ -291,6 +349,21 @@ public record TopicConfig(
             return this;
         }
 
+        public Builder partitioned(boolean partitioned) {
+            this.partitioned = partitioned;
+            return this;
+        }
+
+        public Builder keepSettledFor(@Nullable Duration keepSettledFor) {
+            this.keepSettledFor = keepSettledFor;
+            return this;
+        }
+
+        public Builder deduplicate(boolean deduplicate) {
+            this.deduplicate = deduplicate;
+            return this;
+        }
+
         public TopicConfig build() {
             return new TopicConfig(
                     partitions,
@@ -311,7 +384,10 @@ public record TopicConfig(
                     kafkaSettings,
                     subjects,
                     stream,
-                    ephemeral);
+                    ephemeral,
+                    partitioned,
+                    keepSettledFor,
+                    deduplicate);
         }
     }
 }

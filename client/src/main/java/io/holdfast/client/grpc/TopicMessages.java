@@ -13,15 +13,12 @@ import io.holdfast.v1.Common;
 import io.holdfast.v1.Route;
 import io.holdfast.v1.SplitOff;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Messages of the topic and route services. */
 public final class TopicMessages {
-    /** Names the fields that nodes of every version know. */
-    public static final FieldMask FIRST_SETTINGS =
-            mask(field -> !field.getOptions().hasExtension(Common.featureLevel));
-
     private TopicMessages() {}
 
     /** Names each setting, but those that the creation decides only if they are set. Older nodes do not know them. */
@@ -34,10 +31,19 @@ public final class TopicMessages {
         });
     }
 
-    /** Whether a configuration sets only {@link #FIRST_SETTINGS}. */
-    public static boolean hasOnlyFirstSettings(io.holdfast.v1.TopicConfig config) {
-        return config.getAllFields().keySet().stream()
-                .allMatch(field -> FIRST_SETTINGS.getPathsList().contains(field.getName()));
+    /** The mask without the settings of its highest feature level; empty if the configuration sets one of them, or none would be left. */
+    public static Optional<FieldMask> forOlderNodes(FieldMask mask, io.holdfast.v1.TopicConfig config) {
+        List<FieldDescriptor> named = mask.getPathsList().stream()
+                .map(config.getDescriptorForType()::findFieldByName)
+                .toList();
+        int highest = named.stream().mapToInt(TopicMessages::level).max().orElse(0);
+        return highest == 0 || config.getAllFields().keySet().stream().anyMatch(field -> level(field) == highest)
+                ? Optional.empty()
+                : Optional.of(mask(field -> named.contains(field) && level(field) < highest));
+    }
+
+    private static int level(FieldDescriptor field) {
+        return field.getOptions().getExtension(Common.featureLevel);
     }
 
     /** Names the fields that have another value. */
@@ -88,6 +94,9 @@ public final class TopicMessages {
                 .kafkaSettings(config.getKafkaSettingsMap())
                 .subjects(config.getSubjectsList())
                 .ephemeral(config.getEphemeral())
+                .partitioned(config.getPartitioned())
+                .keepSettledFor(CommonMessages.ifSet(config.hasKeepSettledFor(), config.getKeepSettledFor()))
+                .deduplicate(config.getDeduplicate())
                 .stream(config.hasStream() ? StreamMessages.fromProto(config.getStream()) : null)
                 .build();
     }
@@ -131,7 +140,12 @@ public final class TopicMessages {
                 .map(CommonMessages::toProto)
                 .ifPresent(proto::setTimestampAfterMax);
         Optional.ofNullable(config.stream()).map(StreamMessages::toProto).ifPresent(proto::setStream);
-        proto.setEphemeral(config.ephemeral());
+        proto.setEphemeral(config.ephemeral())
+                .setPartitioned(config.partitioned())
+                .setDeduplicate(config.deduplicate());
+        Optional.ofNullable(config.keepSettledFor())
+                .map(CommonMessages::toProto)
+                .ifPresent(proto::setKeepSettledFor);
         Duration retainFor = config.retainFor();
         if (retainFor != null) {
             proto.setRetainFor(CommonMessages.toProto(retainFor));

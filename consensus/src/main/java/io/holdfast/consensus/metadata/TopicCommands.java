@@ -8,6 +8,7 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateTopicCommand;
+import io.holdfast.v1.TopicConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ final class TopicCommands {
                         .map(image.engines()::onTarget)
                         .toList())
                 .setSplitVersion(hasKeys ? context.index() : 0)
+                .setDeduplicatesSince(deduplicatesSince(command.getConfig(), 0))
                 .setClaimedMs(command.getRecordsClaims() ? context.nowMs() : 0)
                 .setVersion(context.index())
                 .build();
@@ -125,6 +127,7 @@ final class TopicCommands {
         TopicRow topic = entered.toBuilder()
                 .setConfig(command.getConfig())
                 .setReplicas(replicas)
+                .setDeduplicatesSince(deduplicatesSince(command.getConfig(), existing.getDeduplicatesSince()))
                 .setVersion(context.index())
                 .build();
         if (command.getRecordsClaims()) {
@@ -137,6 +140,13 @@ final class TopicCommands {
         }
         context.reply().setTopic(topic);
         return image.with(context.index(), topics.with(topic));
+    }
+
+    private long deduplicatesSince(TopicConfig config, long before) {
+        if (!config.getDeduplicate()) {
+            return 0;
+        }
+        return before == 0 ? context.index() : before;
     }
 
     private MetadataImage delete(DeleteTopicCommand command) {

@@ -106,6 +106,9 @@ final class BatchApplier {
         if (batch.hasTransaction() && !transactions.accepts(batch.getTransaction())) {
             return refused(BatchResult.BATCH_RESULT_TRANSACTION_NOT_OPEN, 0);
         }
+        if (batch.hasLastNumber() && !producers.isNumbered(batch.getProducerId())) {
+            return refused(BatchResult.BATCH_RESULT_UNKNOWN_PRODUCER, 0);
+        }
         Decision decision = batch.getProducerId() == 0
                 ? Decision.of(Verdict.APPEND, 0)
                 : producers.decide(
@@ -278,6 +281,9 @@ final class BatchApplier {
                     place,
                     dueMs,
                     nowMs);
+        }
+        if (batch.hasLastNumber()) {
+            producers.storedNumber(batch.getProducerId(), batch.getLastNumber());
         }
     }
 

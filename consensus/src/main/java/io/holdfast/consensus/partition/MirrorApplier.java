@@ -1,6 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.dedup.DedupTable;
+import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.relay.RelayTable;
 import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.BatchHeader;
@@ -62,6 +63,9 @@ final class MirrorApplier {
     }
 
     private void follow(long epoch, PartitionLog log, long nowMs) {
+        if (!isReadOnly()) { // producers can begin with lower numbers in the other cluster
+            partition.table(ProducerTable.TYPE).forgetNumbers();
+        }
         long appendMs = isReadOnly() || log.nextOffset() == 0 ? state.getAppendMs() : nowMs;
         state = state.toBuilder()
                 .setEpoch(epoch)

@@ -9,9 +9,11 @@ import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.EvictProducersCommand;
+import io.holdfast.internal.v1.OpenNumberedProducer;
 import io.holdfast.internal.v1.ProducerBatch;
 import io.holdfast.internal.v1.ProducerBatchOrBuilder;
 import io.holdfast.internal.v1.ProducerRow;
+import io.holdfast.internal.v1.StoredNumber;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -22,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +89,10 @@ public final class ProducerTable implements ReplicatedTable {
 
         /** Whether the partition was recovered after the last batch. */
         boolean mayLackBatches;
+
+        /** Null unless the producer was opened for numbered records. */
+        @Nullable
+        StoredNumber number;
 
         long nextSequence;
         long lastMs;
@@ -192,9 +199,53 @@ public final class ProducerTable implements ReplicatedTable {
                 && next.getDueMs() == last.getDueMs();
     }
 
+    /** Whether the producer was opened for numbered records, and is not forgotten. */
+    public boolean isNumbered(long producerId) {
+        State state = states.get(producerId);
+        return state != null && state.number != null;
+    }
+
+    /** Follows {@link #stored} for a producer that {@link #isNumbered}. */
+    public void storedNumber(long producerId, long number) {
+        State state = Objects.requireNonNull(states.get(producerId));
+        StoredNumber before = Objects.requireNonNull(state.number);
+        state.number =
+                before.toBuilder().setLast(Math.max(before.getLast(), number)).build();
+    }
+
+    /** The fence and the answer are one step. Otherwise a late batch of the earlier instance could take the numbers of the new one. */
+    StoredNumber open(OpenNumberedProducer command, long nowMs) {
+        State state = states.computeIfAbsent(command.getProducerId(), id -> new State());
+        if (Integer.compareUnsigned(command.getEpoch(), state.epoch) > 0) {
+            state.resumedAt = 0;
+            state.recent.clear();
+            synchronized (state) {
+                state.epoch = command.getEpoch();
+                state.nextSequence = 0;
+            }
+        }
+        if (state.number == null || state.number.getDeduplicatesSince() < command.getDeduplicatesSince()) {
+            state.number = StoredNumber.newBuilder()
+                    .setLast(-1)
+                    .setDeduplicatesSince(command.getDeduplicatesSince())
+                    .build();
+        }
+        state.lastMs = nowMs;
+        dirty.add(command.getProducerId());
+        return state.number;
+    }
+
+    public void forgetNumbers() {
+        states.values().forEach(state -> state.number = null);
+        dirty.addAll(states.keySet());
+    }
+
     @Override
     public @Nullable MessageLite apply(ByteString command, AppliedEntry entry) throws IOException {
         EvictProducersCommand idle = EvictProducersCommand.parseFrom(command);
+        if (idle.hasOpen()) {
+            return open(idle.getOpen(), entry.nowMs());
+        }
         // Without its row, a batch that an open transaction repeats would be stored twice.
         List<Long> ids = idle.getProducerIdsList().stream()
                 .filter(id -> !entry.transactions().hasOpen(id))
@@ -256,15 +307,15 @@ public final class ProducerTable implements ReplicatedTable {
         if (state == null) {
             return null;
         }
-        return ProducerRow.newBuilder()
+        ProducerRow.Builder row = ProducerRow.newBuilder()
                 .setEpoch(state.epoch)
                 .setUser(state.user)
                 .setResumedAt(state.resumedAt)
                 .setMayLackBatches(state.mayLackBatches)
                 .setNextSequence(state.nextSequence)
                 .setLastMs(state.lastMs)
-                .addAllRecent(state.recent)
-                .build();
+                .addAllRecent(state.recent);
+        return state.number == null ? row.build() : row.setNumber(state.number).build();
     }
 
     /** Without the recent batches. */
@@ -301,6 +352,7 @@ public final class ProducerTable implements ReplicatedTable {
         State state = new State();
         state.epoch = row.getEpoch();
         state.user = row.getUser();
+        state.number = row.hasNumber() ? row.getNumber() : null;
         state.resumedAt = row.getResumedAt();
         state.mayLackBatches = row.getMayLackBatches();
         state.nextSequence = row.getNextSequence();

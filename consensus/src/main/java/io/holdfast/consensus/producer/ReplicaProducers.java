@@ -3,7 +3,9 @@ package io.holdfast.consensus.producer;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.internal.v1.EvictProducersCommand;
+import io.holdfast.internal.v1.OpenNumberedProducer;
 import io.holdfast.internal.v1.ProducerRow;
+import io.holdfast.internal.v1.StoredNumber;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +48,15 @@ public final class ReplicaProducers implements ReplicaComponent {
     /** Whether so many records from a sequence on are all stored, as far as {@link #nextSequence} knows. */
     public boolean hasStored(long producerId, int epoch, long firstSequence, int records) {
         return nextSequence(producerId, epoch) - firstSequence >= records;
+    }
+
+    /** Completes with the last stored number of the producer, or -1. Fails unless this replica leads. */
+    public CompletableFuture<Long> open(OpenNumberedProducer producer) {
+        EvictProducersCommand command =
+                EvictProducersCommand.newBuilder().setOpen(producer).build();
+        return replica.activate()
+                .thenCompose(ok -> replica.propose(ProducerTable.TYPE, command, StoredNumber.parser()))
+                .thenApply(StoredNumber::getLast);
     }
 
     /** Removes producers that were idle for too long, and the longest idle ones above the cap. Does nothing unless this replica leads. */

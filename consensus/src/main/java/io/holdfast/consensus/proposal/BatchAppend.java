@@ -25,16 +25,23 @@ import org.jspecify.annotations.Nullable;
 public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms terms) {
     private static final int HEADER_BYTES = 127;
     private static final int RELAY_FIELD_BYTES = 4;
+    private static final int NUMBER_BYTES = 12;
 
     /**
      * The place of a batch in the order of its producer.
      *
      * @param epoch unsigned
      * @param mayResume whether a producer that the partition does not know may begin with this batch
+     * @param lastNumber of the last record; null if the records have no numbers
      */
-    public record Sequence(long producerId, int epoch, long first, boolean mayResume) {
+    public record Sequence(
+            long producerId,
+            int epoch,
+            long first,
+            boolean mayResume,
+            @Nullable Long lastNumber) {
         public Sequence(long producerId, int epoch, long first) {
-            this(producerId, epoch, first, false);
+            this(producerId, epoch, first, false, null);
         }
     }
 
@@ -274,6 +281,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         Ids ids = terms.ids;
         TransactionStamp stamp = terms.transaction;
         return HEADER_BYTES
+                + (sequence == null || sequence.lastNumber == null ? 0 : NUMBER_BYTES)
                 + (ids == null ? 0 : ids.ids.size() * MessageId.BYTES)
                 + (stamp == null ? 0 : stamp.getSerializedSize())
                 + (terms.relay == null ? 0 : RELAY_FIELD_BYTES + terms.relay.getSerializedSize());
@@ -297,6 +305,9 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
                     .setFirstSequence(sequence.first())
                     .setMayResume(sequence.mayResume())
                     .setUser(terms.user);
+            if (sequence.lastNumber != null) {
+                header.setLastNumber(sequence.lastNumber);
+            }
         }
         if (terms.expectedOffset != null) {
             header.setExpectedOffset(terms.expectedOffset);

@@ -37,6 +37,9 @@ public final class StreamSettings {
             throw Refusal.invalid(
                     "use the limits of the stream instead of retain_for, retain_bytes, settled, protect_unsettled and compaction");
         }
+        if (topic.hasKeepSettledFor()) {
+            throw Refusal.invalid("remove keep_settled_for: a stream cannot have it");
+        }
         if (Longs.min(
                                 stream.getRecordsMax(),
                                 stream.getBytesMax(),

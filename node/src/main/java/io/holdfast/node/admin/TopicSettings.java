@@ -76,6 +76,9 @@ public final class TopicSettings {
         if (config.hasRetainFor() && !isWithin(config.getRetainFor(), 1, SECONDS_MAX)) {
             throw Refusal.invalid("retain records for 1 s to 1,000 years");
         }
+        if (!isWithin(config.getKeepSettledFor(), 0, SECONDS_MAX)) {
+            throw Refusal.invalid("set keep_settled_for to 0 s to 1,000 years");
+        }
         if (config.getRetainBytes() < 0) {
             throw Refusal.invalid("use a retain_bytes of 0 or more");
         }

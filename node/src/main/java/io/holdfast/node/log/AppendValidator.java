@@ -157,7 +157,7 @@ public final class AppendValidator {
         List<BatchAppend> appends = new ArrayList<>(parts.size());
         int records = 0;
         for (RecordBatch part : parts) {
-            Sequence place = BatchPublisher.plus(sequence, records);
+            Sequence place = Sequences.part(sequence, records, part.recordCount());
             appends.add(new BatchAppend(
                     part.bytes(),
                     checkSequence(part, place),
@@ -268,6 +268,7 @@ public final class AppendValidator {
             PartitionReplica replica = leader(group, sender.isNode()); // checked first, because it costs less
             List<RecordBatch> parts = check.accept(image, group, sender, batch, scheduled);
             SubjectRules.check(image, group, parts);
+            Sequences.checkNumbers(image, sequence, batch.recordCount());
             checkSessionRoom(replica, parts, sequence);
             return parts;
         } catch (Refusal e) {
@@ -316,6 +317,10 @@ public final class AppendValidator {
         }
         boolean mayResume = sequence.getMayResume() && state.image().supports(FeatureLevel.SECOND);
         return new BatchAppend.Sequence(
-                sequence.getProducerId(), sequence.getEpoch(), sequence.getFirstSequence(), mayResume);
+                sequence.getProducerId(),
+                sequence.getEpoch(),
+                sequence.getFirstSequence(),
+                mayResume,
+                Sequences.lastNumber(sequence));
     }
 }

@@ -248,7 +248,7 @@ final class BatchPublisher {
         }
         List<CompletableFuture<AppendResult>> parts = new ArrayList<>();
         for (int i = 0; i < records.size(); i++) {
-            Sequence place = plus(sequence, i);
+            Sequence place = Sequences.part(sequence, i, 1);
             RecordBatch single = batch(records.get(i), place);
             Terms terms = ofRecord(i, place, common)
                     .withDueMs(dueMs.get(i))
@@ -309,16 +309,6 @@ final class BatchPublisher {
         }
         builder.add(record);
         return new RecordBatch(builder.build());
-    }
-
-    /** The sequence of the record that comes {@code records} later. It must not resume a producer if the first record is refused. */
-    static @Nullable Sequence plus(@Nullable Sequence sequence, int records) {
-        return sequence == null || records == 0
-                ? sequence
-                : sequence.toBuilder()
-                        .setFirstSequence(sequence.getFirstSequence() + records)
-                        .clearMayResume()
-                        .build();
     }
 
     /** The result of one record. */

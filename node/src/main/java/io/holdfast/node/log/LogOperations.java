@@ -6,10 +6,12 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.subject.SubjectSelection;
+import io.holdfast.internal.v1.OpenNumberedProducer;
 import io.holdfast.internal.v1.ProducerBatch;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.peer.GrpcFutures;
@@ -43,12 +45,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The operations of LogService. Each stream has its own call object. Any thread. */
 public final class LogOperations {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final NodeContext node;
+    private final AppendValidator appends;
     private final BatchWriter writer;
     private final RecordPublisher records;
     private final Reads reads;
@@ -58,6 +62,7 @@ public final class LogOperations {
 
     LogOperations(NodeContext node, AppendValidator appends, Reads reads, TransactionGate transactions) {
         this.node = node;
+        this.appends = appends;
         this.intact = new IntactReplicas(node);
         TransactionalBatches publisher = new TransactionalBatches(node.state(), appends, transactions);
         this.writer = new BatchWriter(node.state(), node.access(), publisher);
@@ -111,9 +116,58 @@ public final class LogOperations {
         };
     }
 
-    private CompletableFuture<OpenProducerResponse> openProducer(RequestContext context, OpenProducerRequest request) {
+    CompletableFuture<OpenProducerResponse> openProducer(RequestContext context, OpenProducerRequest request) {
+        if (!request.hasPartition()) {
+            return open(request.getName());
+        }
+        node.access()
+                .check(
+                        context,
+                        "OpenProducer",
+                        Need.topic(Action.ACTION_PUBLISH, request.getPartition().getTopic()));
+        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "a numbered record");
+        if (request.getName().isEmpty()) {
+            throw Refusal.invalid("give the producer a name: the partition remembers its numbers under it");
+        }
+        GroupId group = node.state().group(request.getPartition());
+        return node.forwarder()
+                .run(
+                        context,
+                        group,
+                        () -> {
+                            PartitionReplica replica = appends.leaderReplica(group);
+                            return node.metadata()
+                                    .current(context.left())
+                                    .thenComposeAsync(
+                                            image -> openNumbered(
+                                                    image.topic(group.topicId()), replica, request.getName()),
+                                            node.executor());
+                        },
+                        leader -> LogServiceGrpc.newFutureStub(leader).openProducer(request));
+    }
+
+    private CompletableFuture<OpenProducerResponse> openNumbered(
+            @Nullable TopicRow topic, PartitionReplica replica, String name) {
+        if (topic == null || !topic.getConfig().getDeduplicate()) {
+            throw Refusal.invalid("set deduplicate for the topic: only then can its records have numbers");
+        }
+        Mirrors.checkWritable(topic);
+        return open(name)
+                .thenComposeAsync(
+                        opened -> replica.component(ReplicaProducers.class)
+                                .open(OpenNumberedProducer.newBuilder()
+                                        .setProducerId(opened.getProducerId())
+                                        .setEpoch(opened.getEpoch())
+                                        .setDeduplicatesSince(topic.getDeduplicatesSince())
+                                        .build())
+                                .thenApply(last ->
+                                        opened.toBuilder().setLastNumber(last).build()),
+                        node.executor());
+    }
+
+    private CompletableFuture<OpenProducerResponse> open(String name) {
         return producerIds
-                .open(request.getName())
+                .open(name)
                 .thenApply(producer -> OpenProducerResponse.newBuilder()
                         .setHeader(node.headers().header())
                         .setProducerId(producer.id())
@@ -314,6 +368,12 @@ public final class LogOperations {
                 .setOffset(offset)
                 .setSkippedBefore(skipped.within(start, offset))
                 .addAllSkipped(skipped.bounds());
+        if (request.getFindLast()) {
+            long end = replica.log().recordsEnd(offset);
+            if (end > replica.log().startOffset()) { // a trim may have moved the start
+                found.setLastOffset(end - 1);
+            }
+        }
         return request.getCountRecords()
                 ? found.setRecordsBefore(replica.log().count(start, offset).records())
                 : found;

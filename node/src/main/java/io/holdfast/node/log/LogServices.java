@@ -9,6 +9,8 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.DescribeProducerRequest;
 import io.holdfast.v1.DescribeProducerResponse;
+import io.holdfast.v1.OpenProducerRequest;
+import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
 import java.util.List;
@@ -77,6 +79,11 @@ public final class LogServices {
     public CompletableFuture<DescribeProducerResponse> describeProducer(
             RequestContext context, DescribeProducerRequest request) {
         return operations.describeProducer(context, request);
+    }
+
+    /** The call OpenProducer, without a check of the permission for the name. It may also throw its refusal. */
+    public CompletableFuture<OpenProducerResponse> openProducer(RequestContext context, OpenProducerRequest request) {
+        return operations.openProducer(context, request);
     }
 
     /** The id of a new producer without a name. */

@@ -92,6 +92,7 @@ public final class RecordPublisher {
                 .anyMatch(record -> !record.getPreparedBy().isEmpty())) {
             PreparedRules.checkLevel(node.state().image()); // an older leader would ignore the field
         }
+        Sequences.checkNumbers(node.state().image(), sequence(request), request.getRecordsCount());
         if (request.hasExpectedSubjectOffset()) {
             return publish(context, withConditionHeader(topic, request));
         }
@@ -264,7 +265,7 @@ public final class RecordPublisher {
             }
             List<LogRecord> part = logRecords.subList(from, until);
             boolean scheduled = RecordConversion.isScheduled(records.get(from));
-            Sequence first = BatchPublisher.plus(sequence, from);
+            Sequence first = Sequences.part(sequence, from, part.size());
             ByteBuffer batch = encode(part, bytesMax(part), first, transaction);
             CompletableFuture<PublishResponse> answer =
                     store(context, transaction, group, batch, scheduled, first, terms);

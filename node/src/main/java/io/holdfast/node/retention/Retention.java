@@ -1,6 +1,7 @@
 package io.holdfast.node.retention;
 
 import com.google.common.primitives.Longs;
+import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
@@ -111,6 +112,7 @@ public final class Retention implements AutoCloseable {
                 replica,
                 dueByAge(state.image(), topic, replica),
                 dueBySize(config, replica),
+                keptSettledFrom(config, replica),
                 holders.neededByQueueGroups(replica));
     }
 
@@ -130,6 +132,12 @@ public final class Retention implements AutoCloseable {
         return config.getRetainBytes() > 0 && !config.getRejectWhenFull()
                 ? replica.log().offsetKeeping(config.getRetainBytes())
                 : 0;
+    }
+
+    private static long keptSettledFrom(TopicConfig config, PartitionReplica replica) {
+        return config.hasKeepSettledFor()
+                ? replica.log().offsetAt(WallClock.millis() - Durations.toMillis(config.getKeepSettledFor()))
+                : Long.MAX_VALUE;
     }
 
     /** Whether a record beyond the size limit waits for a bound queue that does not take it. */
@@ -196,12 +204,14 @@ public final class Retention implements AutoCloseable {
      *
      * @param byAge offset up to which age requires it
      * @param bySize offset up to which size requires it
+     * @param keptSettled the first offset that stays although it is settled
      * @param unsettled the first offset that a queue group needs
      */
-    private record Candidate(TopicConfig config, PartitionReplica replica, long byAge, long bySize, long unsettled) {
+    private record Candidate(
+            TopicConfig config, PartitionReplica replica, long byAge, long bySize, long keptSettled, long unsettled) {
         /** Whether their positions can change the result. To get them takes a request to each shard. */
         boolean dependsOnConsumerGroups() {
-            long settled = deletesSettled() ? Math.min(unsettled, replica.stableOffset()) : 0;
+            long settled = deletesSettled() ? Longs.min(unsettled, keptSettled, replica.stableOffset()) : 0;
             return (config.getProtectUnsettled() || deletesSettled())
                     && Longs.max(byAge, bySize, settled) > replica.log().startOffset();
         }
@@ -222,7 +232,7 @@ public final class Retention implements AutoCloseable {
                     Cause.SIZE,
                     Math.min(bySize, stable),
                     Cause.SETTLED,
-                    deletesSettled() && hasGroups ? stable : 0);
+                    deletesSettled() && hasGroups ? Math.min(keptSettled, stable) : 0);
         }
     }
 

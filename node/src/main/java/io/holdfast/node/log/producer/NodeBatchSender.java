@@ -85,7 +85,7 @@ public final class NodeBatchSender implements TopicWriter.Sender {
         return why.facts().containsKey(Refusal.AWAITS_ACTIVATION);
     }
 
-    /** Completes with one result for each record, and never fails. A batch of a transaction brings its own sequence. */
+    /** Completes with one result for each record, and never fails. Numbered batches and those of transactions bring their sequences. */
     @Override
     public CompletableFuture<List<PublishResult>> send(NodeBatch batch) {
         Attempts attempts = new Attempts(batch);
@@ -194,7 +194,9 @@ public final class NodeBatchSender implements TopicWriter.Sender {
         private boolean changesProducer(Refusal why) {
             boolean isTaken = why.reason() == ErrorReason.ERROR_REASON_PRODUCER_FENCED
                     || why.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED;
-            if (!isTaken || batch.header().hasTransaction()) {
+            if (!isTaken
+                    || batch.header().hasTransaction()
+                    || batch.header().getSequence().getNumbersCount() > 0) {
                 return false;
             }
             forgetProducer();

@@ -38,6 +38,10 @@ record PendingRecord(
      */
     record Placement(int partition, boolean followsPrevious) {}
 
+    PendingRecord withOnResult(Consumer<PublishResult> other) {
+        return new PendingRecord(subject, record, scheduled, other, isResultQuick, ticket, placement);
+    }
+
     boolean followsPrevious() {
         return placement != null && placement.followsPrevious;
     }

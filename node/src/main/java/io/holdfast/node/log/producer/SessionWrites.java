@@ -118,11 +118,16 @@ public final class SessionWrites {
      * Adds records for a partition that their client has chosen.
      *
      * @param sent the same records with their due times
+     * @param numbers null if the records share the batches of the node
      * @return fails unless all are stored. It can complete on a thread of Raft
      * @throws Refusal if the node stops, or has no memory left
      */
     public CompletableFuture<List<PublishResult>> addAll(
-            TopicRow topic, int partition, List<LogRecord> records, List<Record> sent) {
+            TopicRow topic,
+            int partition,
+            List<LogRecord> records,
+            List<Record> sent,
+            NumberedSender.@Nullable Numbers numbers) {
         int size = records.stream().mapToInt(SessionWrites::size).sum();
         producer.reserve(size, canWait);
         Round mine = begin(size);
@@ -154,7 +159,11 @@ public final class SessionWrites {
                     null,
                     new PendingRecord.Placement(partition, i > 0));
         }
-        producer.add(topic, pending);
+        if (numbers == null) {
+            producer.add(topic, pending);
+        } else {
+            numbers.sender().add(numbers.values(), pending);
+        }
         return stored;
     }
 

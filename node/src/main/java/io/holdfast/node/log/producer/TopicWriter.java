@@ -57,7 +57,11 @@ final class TopicWriter {
      * @param topics the current row of a topic; null if it was deleted
      */
     record Resources(
-            LongFunction<@Nullable TopicRow> topics, Sender sender, Limits limits, Executor executor, Timer timer) {}
+            LongFunction<@Nullable TopicRow> topics, Sender sender, Limits limits, Executor executor, Timer timer) {
+        Resources with(Sender other) {
+            return new Resources(topics, other, limits, executor, timer);
+        }
+    }
 
     /** See {@link NodeBatchSender#send}. */
     interface Sender {

@@ -33,8 +33,7 @@ public final class TransactionSender {
     public TransactionSender(NodeProducer producer, TransactionRef transaction) {
         this.transaction = transaction;
         shared = producer.resources;
-        resources = new TopicWriter.Resources(
-                shared.topics(), this::send, shared.limits(), shared.executor(), shared.timer());
+        resources = shared.with(this::send);
     }
 
     /**

@@ -1,17 +1,21 @@
 package io.holdfast.node.subject.router;
 
+import io.holdfast.consensus.metadata.NamedProducers;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.UserIdRules;
+import io.holdfast.node.log.producer.NumberedSender;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
+import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes for a connection whose client chooses partitions, but neither batches nor numbers its messages. The permissions and limits are
+ * Publishes for a connection whose client chooses partitions, and leaves the batches to the node. The permissions and limits are
  * those of the call Publish. The records share the batches of the node, and keep their order in each partition. Any thread; no method blocks.
  */
 public final class PartitionPublisher {
@@ -41,6 +45,11 @@ public final class PartitionPublisher {
      * @throws Refusal if none is stored
      */
     public CompletableFuture<List<PublishResult>> publish(String topic, int partition, List<Record> records) {
+        return publish(topic, partition, records, null);
+    }
+
+    CompletableFuture<List<PublishResult>> publish(
+            String topic, int partition, List<Record> records, NumberedSender.@Nullable Numbers numbers) {
         sender.checkPublish(topic);
         TopicRow row = router.node.state().topic(topic);
         SchemaTopic.checkOther(row);
@@ -60,7 +69,33 @@ public final class PartitionPublisher {
             checked.add(record);
             stored.add(log);
         }
-        return sender.storeAll(row, group.partition(), stored, checked);
+        return sender.storeAll(row, group.partition(), stored, checked, numbers);
+    }
+
+    /**
+     * Opens a producer that numbers its messages. If the topic deduplicates, this fences the earlier instance on any node. Each user has
+     * names of its own, so a name needs no permission.
+     *
+     * @throws Refusal if the client may not publish to the partition
+     */
+    public CompletableFuture<NumberedPublisher> open(String topic, int partition, String producerName) {
+        sender.checkPublish(topic);
+        TopicRow row = router.node.state().topic(topic);
+        GroupId group = router.node.state().group(row, partition);
+        if (!row.getConfig().getDeduplicate()) {
+            return CompletableFuture.completedFuture(new NumberedPublisher(router, this, row, partition, null));
+        }
+        OpenProducerRequest request = OpenProducerRequest.newBuilder()
+                .setName("$gateway-"
+                        + NamedProducers.id(contexts.get().principal().name() + '\0' + producerName))
+                .setPartition(TopicPartition.newBuilder()
+                        .setTopic(topic)
+                        .setTopicId(group.topicId())
+                        .setPartition(partition))
+                .build();
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(router.openProducer, router.node.executor())
+                .thenApply(opened -> new NumberedPublisher(router, this, row, partition, opened));
     }
 
     /** Counts a message that is not stored for the rate limits of the user. */

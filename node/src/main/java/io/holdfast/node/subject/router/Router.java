@@ -16,12 +16,15 @@ import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.SubscriberBacklog;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.OpenProducerRequest;
+import io.holdfast.v1.OpenProducerResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +48,7 @@ public final class Router implements AutoCloseable {
     final UserRates rates;
     final Timer timer;
     final RouterMetrics metrics;
+    final Function<OpenProducerRequest, CompletableFuture<OpenProducerResponse>> openProducer;
     private final NodeProducer producer;
     final RecentMetadata recentMetadata;
 
@@ -62,6 +66,7 @@ public final class Router implements AutoCloseable {
                 bus,
                 rates,
                 new NodeBatchSender(node, log),
+                request -> log.openProducer(node.ownRequest(), request),
                 () -> GrpcFutures.outsideRequest(() -> node.metadata().lease(LEASE_TIMEOUT))
                         .whenCompleteAsync((isValid, failure) -> {}, node.executor()),
                 Timer.of(node.timer(), node.executor()));
@@ -73,12 +78,14 @@ public final class Router implements AutoCloseable {
             LiveBus bus,
             UserRates rates,
             NodeBatchSender sender,
+            Function<OpenProducerRequest, CompletableFuture<OpenProducerResponse>> openProducer,
             Supplier<CompletableFuture<Boolean>> lease,
             Timer timer) {
         ClusterState state = node.state();
         this.node = node;
         this.bus = bus;
         this.rates = rates;
+        this.openProducer = openProducer;
         this.timer = timer;
         metrics = new RouterMetrics(node.metrics().registry());
         producer = new NodeProducer(node, sender, timer);

@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.producer.NumberedSender;
 import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -72,8 +73,12 @@ public final class TopicSender implements PausableSender {
 
     /** See {@link SessionWrites#addAll}. */
     CompletableFuture<List<PublishResult>> storeAll(
-            TopicRow topic, int partition, List<LogRecord> records, List<Record> sent) {
-        CompletableFuture<List<PublishResult>> stored = writes.addAll(topic, partition, records, sent);
+            TopicRow topic,
+            int partition,
+            List<LogRecord> records,
+            List<Record> sent,
+            NumberedSender.@Nullable Numbers numbers) {
+        CompletableFuture<List<PublishResult>> stored = writes.addAll(topic, partition, records, sent, numbers);
         pauses.forMemory(writes.room());
         return stored;
     }

@@ -2,9 +2,12 @@ package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.metadata.NamedProducers;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.node.subject.router.SteppedTime;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.OpenProducerRequest;
+import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.PublishRequest;
 import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.PublishResult;
@@ -43,6 +46,13 @@ public final class FakeHomeLog {
                 () -> CompletableFuture.completedFuture(++producers),
                 (topic, partition) -> isQuick,
                 timer);
+    }
+
+    public static CompletableFuture<OpenProducerResponse> open(OpenProducerRequest request) {
+        return CompletableFuture.completedFuture(OpenProducerResponse.newBuilder()
+                .setProducerId(NamedProducers.id(request.getName()))
+                .setLastNumber(-1)
+                .build());
     }
 
     private CompletableFuture<PublishResponse> publish(PublishRequest request) {
@@ -89,7 +99,15 @@ public final class FakeHomeLog {
             return CompletableFuture.failedFuture(Refusal.of(ErrorReason.ERROR_REASON_KEYS_MOVED, "keys moved"));
         }
         if (!isRepeated) {
-            table.stored(sequence.getProducerId(), sequence.getEpoch(), 0, 0, count, stored.size(), null, 0);
+            table.stored(
+                    sequence.getProducerId(),
+                    sequence.getEpoch(),
+                    0,
+                    sequence.getFirstSequence(),
+                    count,
+                    stored.size(),
+                    null,
+                    0);
         }
         PublishResponse.Builder response = PublishResponse.newBuilder();
         for (Record record : request.getRecordsList()) {

@@ -17,6 +17,7 @@ public final class LiveRouter {
                 bus,
                 rates,
                 new FakeHomeLog().sender(Timer.of(node.timer(), node.executor())),
+                FakeHomeLog::open,
                 () -> CompletableFuture.completedFuture(true),
                 Timer.of(node.timer(), node.executor()));
         router.serve(new FakeQueues());

@@ -107,6 +107,7 @@ final class RouterScene {
                 bus,
                 new AccessGuard(access, state, time, never).rates(),
                 log.sender(time),
+                FakeHomeLog::open,
                 () -> {
                     refreshes.add(new CompletableFuture<>());
                     return isCutOff
