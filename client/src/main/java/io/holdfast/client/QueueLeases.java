@@ -7,6 +7,7 @@ import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.QueueMessages;
 import io.holdfast.client.grpc.RecordMessages;
 import io.holdfast.v1.Delivery;
+import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueServiceGrpc;
@@ -184,11 +185,33 @@ public final class QueueLeases {
      * @throws HoldfastException if no node answered. It is then unknown which settlements took effect
      */
     public List<SettleResult> settle(List<Settlement> settlements) {
+        return send(settlements.stream().map(QueueMessages::toProto).toList());
+    }
+
+    /**
+     * Accepts records without their lease tokens, whoever holds them, and also after their leases have ended. A record that was never
+     * delivered stays in the queue. Needs feature level 4.
+     *
+     * @param isCumulative also accepts all earlier records of their partitions that were delivered
+     * @return one result for each record, in order
+     * @throws HoldfastException if no node answered. It is then unknown which records were accepted
+     */
+    public List<SettleResult> accept(List<RecordPlace> records, boolean isCumulative) {
+        return send(records.stream()
+                .map(place -> io.holdfast.v1.Settlement.newBuilder()
+                        .setPartition(place.partition())
+                        .setOffset(place.offset())
+                        .setCumulative(isCumulative)
+                        .setOutcome(Outcome.OUTCOME_ACCEPT)
+                        .build())
+                .toList());
+    }
+
+    private List<SettleResult> send(List<io.holdfast.v1.Settlement> settlements) {
         SettleRequest request = SettleRequest.newBuilder()
                 .setTopic(topic)
                 .setGroup(group)
-                .addAllSettlements(
-                        settlements.stream().map(QueueMessages::toProto).toList())
+                .addAllSettlements(settlements)
                 .build();
         return calls
                 .once(QueueServiceGrpc::newBlockingStub, service -> service.settle(request))

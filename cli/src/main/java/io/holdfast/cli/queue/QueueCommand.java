@@ -116,7 +116,21 @@ public final class QueueCommand extends QueueGroupCommand {
             @Mixin ConnectOptions connect,
             @Parameters(paramLabel = "TOPIC") String topic,
             @Parameters(paramLabel = "GROUP") String group,
-            @Parameters(paramLabel = "LEASE", arity = "1..*", description = LEASE_FORM) List<String> leases) {
+            @Parameters(
+                            paramLabel = "LEASE",
+                            arity = "1..*",
+                            description = LEASE_FORM + " Or name each record as PARTITION@OFFSET.")
+                    List<String> leases,
+            @Option(
+                            names = "--cumulative",
+                            description = "With PARTITION@OFFSET: also accept all earlier records that were delivered.")
+                    boolean isCumulative) {
+        if (isCumulative || PLACE.matcher(leases.get(0)).matches()) {
+            List<RecordPlace> places = places(leases);
+            try (HoldfastClient client = connect.connect()) {
+                return report(leases, client.queueLeases(topic, group, "cli").accept(places, isCumulative));
+            }
+        }
         return settle(connect, topic, group, leases, Settlement.Outcome.ACCEPT, null, "");
     }
 
@@ -165,14 +179,7 @@ public final class QueueCommand extends QueueGroupCommand {
                     Decision decision,
             @Parameters(paramLabel = "RECORD", arity = "1..*", description = "PARTITION@OFFSET, as peek prints it.")
                     List<String> records) {
-        List<RecordPlace> places = new ArrayList<>();
-        for (String record : records) {
-            Matcher parts = PLACE.matcher(record);
-            if (!parts.matches()) {
-                throw new ParameterException(spec.commandLine(), "'" + record + "' is not PARTITION@OFFSET");
-            }
-            places.add(new RecordPlace(Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2))));
-        }
+        List<RecordPlace> places = places(records);
         int missed = 0;
         try (HoldfastClient client = connect.connect()) {
             ParkedDecision asked = ParkedDecision.valueOf(decision.name().toUpperCase(Locale.ROOT));
@@ -188,6 +195,18 @@ public final class QueueCommand extends QueueGroupCommand {
         return missed == 0 ? 0 : 1;
     }
 
+    private List<RecordPlace> places(List<String> records) {
+        List<RecordPlace> places = new ArrayList<>();
+        for (String record : records) {
+            Matcher parts = PLACE.matcher(record);
+            if (!parts.matches()) {
+                throw new ParameterException(spec.commandLine(), "'" + record + "' is not PARTITION@OFFSET");
+            }
+            places.add(new RecordPlace(Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2))));
+        }
+        return places;
+    }
+
     private int settle(
             ConnectOptions connect,
             String topic,
@@ -199,15 +218,18 @@ public final class QueueCommand extends QueueGroupCommand {
         List<Settlement> settlements = leases.stream()
                 .map(lease -> settlement(lease, outcome, delay, reason))
                 .toList();
-        int failed = 0;
         try (HoldfastClient client = connect.connect()) {
-            List<SettleResult> results = client.queueLeases(topic, group, "cli").settle(settlements);
-            for (int i = 0; i < results.size(); i++) {
-                HoldfastException error = results.get(i).error();
-                if (error != null) {
-                    failed++;
-                    Output.error(leases.get(i) + ": " + error.getMessage());
-                }
+            return report(leases, client.queueLeases(topic, group, "cli").settle(settlements));
+        }
+    }
+
+    private static int report(List<String> records, List<SettleResult> results) {
+        int failed = 0;
+        for (int i = 0; i < results.size(); i++) {
+            HoldfastException error = results.get(i).error();
+            if (error != null) {
+                failed++;
+                Output.error(records.get(i) + ": " + error.getMessage());
             }
         }
         return failed == 0 ? 0 : 1;

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Keeps the order within the runs of one group while an entry is built. A <em>run</em> is the records of one key under one lease. Replicas
@@ -80,12 +81,52 @@ final class KeyRuns {
             }
         } else if (settle.getOutcome() == Outcome.OUTCOME_EXTEND) {
             hasExtended = true;
+        } else if (settle.getByOffset()) {
+            return byOffset(operation);
         } else if (settle.getOutcome() == Outcome.OUTCOME_ACCEPT && !settle.hasTransaction()) {
             return accept(operation);
         } else { // a transaction can abort, so it ends the run too
             releases = end(operation.getGroupId(), settle.getLeaseId(), settle.getRange(), settle.hasTransaction());
         }
         return new Plan(releases, List.of(operation), List.of());
+    }
+
+    /** Applies the rules to each lease that has records in the range. The range of a cumulative accept begins at 0. */
+    private Plan byOffset(QueueOperation operation) {
+        OffsetRange range = operation.getSettle().getRange();
+        List<Long> leaseIds = leases.values().stream()
+                .flatMap(List::stream)
+                .filter(leased -> leased.from() < range.getTo() && leased.to() > range.getFrom())
+                .map(leased -> leased.status().leaseId())
+                .distinct()
+                .toList();
+        leaseIds.forEach(this::runsOf); // a read can fail, so all come before the first change
+        if (operation.getSettle().getOutcome() != Outcome.OUTCOME_ACCEPT) {
+            List<QueueOperation> releases = new ArrayList<>();
+            leaseIds.forEach(id -> releases.addAll(end(operation.getGroupId(), id, range, false)));
+            return new Plan(releases, List.of(operation), List.of());
+        }
+        Set<Long> early = new HashSet<>();
+        for (long id : leaseIds) {
+            runsOf(id).subMap(range.getFrom(), range.getTo()).forEach((offset, run) -> {
+                if (run.lower(offset) == null) {
+                    run.remove(offset);
+                } else {
+                    early.add(offset);
+                }
+            });
+        }
+        if (early.isEmpty()) {
+            return new Plan(List.of(), List.of(operation), List.of());
+        }
+        List<Long> accepted = LongStream.range(range.getFrom(), range.getTo())
+                .boxed()
+                .filter(offset -> !early.contains(offset))
+                .toList();
+        return new Plan(
+                List.of(),
+                operations(operation.getGroupId(), operation.getSettle(), accepted),
+                RecordSelector.ranges(List.copyOf(early)));
     }
 
     private boolean isOverdue(LeasedRange lease, long clockMs) {

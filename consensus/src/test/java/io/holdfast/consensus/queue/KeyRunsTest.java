@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import static io.holdfast.consensus.queue.TestQueues.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.v1.LeaseSettlement;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueOrder;
@@ -122,6 +123,40 @@ class KeyRunsTest {
         }
 
         assertThat(run).hasSize(1);
+    }
+
+    @Test
+    void shouldAcceptARunByOffsetOnlyInOrder() {
+        lease(4);
+
+        assertThat(byOffset(Outcome.OUTCOME_ACCEPT, 1, false).orElseThrow()).hasMessageContaining("earlier records");
+        assertThat(byOffset(Outcome.OUTCOME_ACCEPT, 1, true)).isEmpty();
+        assertThat(byOffset(Outcome.OUTCOME_ACCEPT, 2, false)).isEmpty();
+        assertThat(queues.partition.table.state(TestQueues.GROUP).floor()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldEndARunAtARecordThatIsRetriedByOffset() {
+        lease(3);
+
+        assertThat(byOffset(Outcome.OUTCOME_RETRY, 0, false)).isEmpty();
+
+        assertThat(queues.acquireRuns("n", 5).join())
+                .extracting(LeasedRecord::failed)
+                .containsExactly(1, 0, 0);
+    }
+
+    private Optional<Throwable> byOffset(Outcome outcome, long offset, boolean isCumulative) {
+        LeaseSettlement settlement = LeaseSettlement.newBuilder()
+                .setByOffset(true)
+                .setOffset(offset)
+                .setOutcome(outcome)
+                .setCumulative(isCumulative)
+                .build();
+        return queues.coordinator
+                .settle(TestQueues.GROUP, List.of(settlement))
+                .join()
+                .get(0);
     }
 
     private List<LeasedRecord> lease(int records) {

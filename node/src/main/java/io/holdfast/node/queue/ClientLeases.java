@@ -12,6 +12,7 @@ import io.holdfast.v1.Delivery;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.Settlement;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +49,7 @@ final class ClientLeases implements HeldRecords {
 
     private record Token(ByteString bytes) implements Key {}
 
-    private record Offset(long value) implements Key {}
+    private record Offset(int partition, long value) implements Key {}
 
     private record Lease(Place place, int bytes, long sinceMs, long endNanos) {}
 
@@ -79,7 +80,9 @@ final class ClientLeases implements HeldRecords {
                         one.getRecord().getPartition(),
                         one.getRecord().getOffset());
                 leases.put(
-                        mark == null ? new Offset(place.offset()) : new Token(mark.concat(one.getLeaseToken())),
+                        mark == null
+                                ? new Offset(place.partition(), place.offset())
+                                : new Token(mark.concat(one.getLeaseToken())),
                         new Lease(place, one.getSerializedSize(), nowMs, endNanos));
             } else if (endNanos - incompleteUntilNanos > 0) {
                 incompleteUntilNanos = endNanos;
@@ -92,12 +95,13 @@ final class ClientLeases implements HeldRecords {
     synchronized void settled(List<Settlement> settlements, Duration leaseOfGroup) {
         long nowNanos = nanoTime.getAsLong();
         int before = leases.size();
-        long acceptedThrough = -1;
+        Map<Integer, Long> acceptedThrough = new HashMap<>();
         for (Settlement one : settlements) {
-            Key key = one.hasOffset() ? new Offset(one.getOffset()) : new Token(one.getLeaseToken());
-            acceptedThrough = one.hasOffset() && one.getCumulative()
-                    ? Math.max(acceptedThrough, one.getOffset())
-                    : acceptedThrough;
+            Key key =
+                    one.hasOffset() ? new Offset(one.getPartition(), one.getOffset()) : new Token(one.getLeaseToken());
+            if (one.hasOffset() && one.getCumulative()) {
+                acceptedThrough.merge(one.getPartition(), one.getOffset(), Math::max);
+            }
             if (one.getOutcome() == Outcome.OUTCOME_EXTEND) {
                 long endNanos = nowNanos + Durations.toNanos(one.hasDelay() ? one.getDelay() : leaseOfGroup);
                 leases.computeIfPresent(
@@ -106,9 +110,9 @@ final class ClientLeases implements HeldRecords {
                 ended(leases.remove(key));
             }
         }
-        if (acceptedThrough >= 0) {
-            long last = acceptedThrough;
-            endIf((key, lease) -> key instanceof Offset offset && offset.value <= last);
+        if (!acceptedThrough.isEmpty()) {
+            endIf((key, lease) -> key instanceof Offset offset
+                    && offset.value <= acceptedThrough.getOrDefault(offset.partition, -1L));
         }
         settled.add(before - leases.size());
         memory.release((long) LEASE_BYTES * (before - leases.size()));

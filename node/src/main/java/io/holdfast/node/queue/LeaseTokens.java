@@ -65,17 +65,16 @@ final class LeaseTokens {
     }
 
     private LeaseToken ofOffset(GroupRow group, Settlement settlement) {
-        if (!group.getConfig().hasStreamConsumer()) {
-            throw Refusal.invalid("settle with the lease_token: the group is no stream_consumer");
-        }
-        if (settlement.getOffset() < 0
+        if (settlement.getPartition() < 0
+                || settlement.getOffset() < 0
                 || settlement.getOffset() == Long.MAX_VALUE
                 || (settlement.getCumulative() && settlement.getOutcome() != Outcome.OUTCOME_ACCEPT)) {
-            throw Refusal.invalid("name the offset of a delivery, and set cumulative only to accept");
+            throw Refusal.invalid("name the partition and offset of a delivery, and set cumulative only to accept");
         }
         return LeaseToken.newBuilder()
                 .setCluster(cluster)
                 .setGroupId(group.getGroupId())
+                .setPartition(settlement.getPartition())
                 .setOffset(settlement.getOffset())
                 .build();
     }

@@ -61,6 +61,9 @@ final class SettlementRouter {
         List<Integer> places = new ArrayList<>();
         for (int i = 0; i < results.length; i++) {
             try {
+                if (settlements.get(i).hasOffset() && !group.getConfig().hasStreamConsumer()) {
+                    FeatureLevel.require(state.image(), FeatureLevel.FOURTH, "a settlement by offset");
+                }
                 read[i] = tokens.read(group, settlements.get(i));
                 if (transaction == null && countsIfExpired(settlements.get(i))) {
                     read[i] = read[i].toBuilder().setEvenIfExpired(true).build();
