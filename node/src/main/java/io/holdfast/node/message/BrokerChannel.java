@@ -33,6 +33,16 @@ public interface BrokerChannel {
 
     CompletableFuture<Optional<GetResult>> get(String queue);
 
+    /**
+     * Accepts delivered records of a queue group, whoever holds them. Messages that this channel holds must still be settled.
+     *
+     * @param isCumulative also accepts all earlier records that were delivered
+     */
+    CompletableFuture<Void> accept(String queue, int partition, List<Long> offsets, boolean isCumulative);
+
+    /** The consumers of a queue group on all nodes, in the partition that has most. */
+    CompletableFuture<Integer> countConsumers(String queue);
+
     /** Fails unless the queue exists, and the user may take its messages. */
     CompletableFuture<?> checkMayConsume(String queue);
 

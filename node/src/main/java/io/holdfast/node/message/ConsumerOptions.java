@@ -2,6 +2,7 @@ package io.holdfast.node.message;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a queue's consumer in AMQP, STOMP or MQTT.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param priority a consumer with credit gets messages before those with a lower priority
  * @param credits each message takes one from each of them, until it is settled; consumers can share one
  * @param isDominant other consumers can stay, but get nothing meanwhile. Of several, the oldest with the highest priority is served
+ * @param bound null for a consumer of all partitions
  */
 public record ConsumerOptions(
         String name,
@@ -18,7 +20,8 @@ public record ConsumerOptions(
         int priority,
         List<Credit> credits,
         MessageSelector selector,
-        boolean isDominant) {
+        boolean isDominant,
+        @Nullable PartitionTerms bound) {
     /** When a dominant consumer has left, the others wait so long at most for its messages to return, so that they get these first. */
     public static final Duration HANDOVER_MAX = Duration.ofSeconds(2);
 
@@ -37,9 +40,24 @@ public record ConsumerOptions(
         this(name, isExclusive, priority, credits, selector, false);
     }
 
+    public ConsumerOptions(
+            String name,
+            boolean isExclusive,
+            int priority,
+            List<Credit> credits,
+            MessageSelector selector,
+            boolean isDominant) {
+        this(name, isExclusive, priority, credits, selector, isDominant, null);
+    }
+
+    /** The same consumer in one partition. It needs feature level 4. */
+    public ConsumerOptions in(PartitionTerms terms) {
+        return new ConsumerOptions(name, isExclusive, priority, credits, selector, isDominant, terms);
+    }
+
     /** A consumer that asks to be both dominant and exclusive is exclusive only while some nodes know no dominance. */
     public ConsumerOptions effective(boolean nodesKnowDominance) {
         boolean dominates = isDominant && nodesKnowDominance;
-        return new ConsumerOptions(name, isExclusive && !dominates, priority, credits, selector, dominates);
+        return new ConsumerOptions(name, isExclusive && !dominates, priority, credits, selector, dominates, bound);
     }
 }

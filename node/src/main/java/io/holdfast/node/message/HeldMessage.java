@@ -1,6 +1,7 @@
 package io.holdfast.node.message;
 
 import io.holdfast.node.connection.HeldRecords;
+import io.holdfast.v1.Record;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +12,11 @@ import java.util.concurrent.CompletableFuture;
 public interface HeldMessage {
     BrokerMessage message();
 
+    /** The content as the topic has it, instead of {@link #message}. It can be called only once, and only in a logged queue. */
+    default Record takeRecord() {
+        throw new IllegalStateException("a message that is only in memory has no record");
+    }
+
     /** The gateway has encoded the message, and does not call {@link #message} again. A slow client then keeps no second copy on the heap. */
     default void passedOn() {}
 
@@ -20,6 +26,16 @@ public interface HeldMessage {
 
     /** How often the queue has given it out, this time included. */
     int deliveryCount();
+
+    /** How often it has failed in a logged queue. The end of a node is no failure, and that of a consumer only in a declared queue. */
+    default int failureCount() {
+        return 0;
+    }
+
+    /** When its record was appended; 0 if it is only in memory, or the leader is too old to say so. */
+    default long appendMs() {
+        return 0;
+    }
 
     /**
      * Whether the queue has chosen it before it knew of a return of its consumer that {@link Verdict#keepsOrder keeps the order}. Only

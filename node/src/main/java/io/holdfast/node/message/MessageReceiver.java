@@ -21,6 +21,12 @@ public interface MessageReceiver {
         return null;
     }
 
+    /**
+     * Tells a consumer with {@link PartitionTerms} in an exclusive group whether it is the active one: after its admission, and at each change.
+     * The next consumer gets nothing until this one has settled or released its messages.
+     */
+    default void activeChanged(boolean isActive) {}
+
     /** The consumer has ended without its own wish: its queue or its permission is gone, or it has held a message for too long. */
     void ended(Refusal cause);
 }

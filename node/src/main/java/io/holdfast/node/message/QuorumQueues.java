@@ -48,7 +48,13 @@ public final class QuorumQueues {
             IgnoredArguments.log("exclusive", "a consumer of quorum queue", queue);
         }
         return new ConsumerOptions(
-                options.name(), false, options.priority(), options.credits(), options.selector(), options.isDominant());
+                options.name(),
+                false,
+                options.priority(),
+                options.credits(),
+                options.selector(),
+                options.isDominant(),
+                options.bound());
     }
 
     /** @param deliveries this one included. The header counts only the earlier ones, and the first delivery has none */

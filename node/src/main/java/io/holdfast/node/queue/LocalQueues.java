@@ -56,6 +56,7 @@ public final class LocalQueues {
     private final SplitPartitions split;
     private final QueueMetrics metrics;
     private final Executor executor;
+    private volatile SeekFence fence = (groupId, partition, seek) -> seek.get();
 
     LocalQueues(
             ClusterState state,
@@ -72,6 +73,11 @@ public final class LocalQueues {
         this.transactions = transactions;
         this.split = split;
         this.metrics = metrics;
+    }
+
+    /** For the feeds, which are created after this object. */
+    public void fenceSeeksWith(SeekFence ofFeeds) {
+        fence = ofFeeds;
     }
 
     /** Counts records that were leased after a wait, whose length says nothing about the node. */
@@ -166,15 +172,18 @@ public final class LocalQueues {
                                 .build())
                 .thenCompose(plan -> request.getPlanOnly()
                         ? CompletableFuture.completedFuture(plan)
-                        : replica.queues()
-                                .whenActive()
-                                .thenCompose(ok -> split.goBack(
-                                        group,
+                        : fence.around(
+                                        groupId,
                                         partition,
                                         () -> replica.queues()
-                                                .coordinator()
-                                                .operators()
-                                                .seek(groupId, seek(plan.getTo(), request))))
+                                                .whenActive()
+                                                .thenCompose(ok -> split.goBack(
+                                                        group,
+                                                        partition,
+                                                        () -> replica.queues()
+                                                                .coordinator()
+                                                                .operators()
+                                                                .seek(groupId, seek(plan.getTo(), request)))))
                                 .thenApply(
                                         from -> plan.toBuilder().setFrom(from).build()));
     }

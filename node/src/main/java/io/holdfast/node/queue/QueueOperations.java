@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueueOperations implements ReceiveCall.Queues {
     private static final int MEMBER_CHARACTERS_MAX = 100;
     private static final int RECORDS_MAX = 10_000;
-    private static final int SETTLEMENTS_MAX = 10_000;
+    public static final int SETTLEMENTS_MAX = 10_000;
     /** Together with one more record, this is below the default message limit of gRPC clients. */
     static final long BYTES_DEFAULT = 2 << 20;
 

@@ -113,9 +113,21 @@ public final class Feed {
     private void updateSettings(GroupSettings groupSettings) {
         consumers.setSingleActive(groupSettings.hasSingleConsumer);
         letsAcceptsWait = groupSettings.letsAcceptsWait;
-        while (leaderClients.size() < groupSettings.partitions) {
-            leaderClients.add(new LeaderClient(this, leaderClients.size(), serial));
+        while (leaderClients.size() < (terms.hasBound() ? 1 : groupSettings.partitions)) {
+            leaderClients.add(new LeaderClient(this, firstPartition() + leaderClients.size(), serial));
         }
+    }
+
+    /** Its leader admits the consumers. */
+    int firstPartition() {
+        return terms.getBound().getPartition();
+    }
+
+    /** Whether no message may overtake one that its consumer has returned. */
+    boolean keepsOrder() {
+        return terms.getSticky()
+                || terms.getDominant()
+                || QueuePolicy.keepsOrder(terms.getBound().getOrder());
     }
 
     static Refusal noLeader(String queue) {
@@ -163,6 +175,21 @@ public final class Feed {
                 }
             });
         }
+    }
+
+    void setActive(boolean isActive) {
+        consumers.all().forEach(consumer -> consumer.setActive(isActive));
+    }
+
+    /** Ends the consumers, which can subscribe again. Their messages stay held until they are settled. */
+    void dismiss(String change) {
+        consumers
+                .all()
+                .forEach(consumer -> end(
+                        consumer,
+                        queue -> Refusal.of(
+                                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                                "subscribe again: queue '" + queue + "' has " + change)));
     }
 
     /** Gives the consumers nothing more, and asks them to move. */
@@ -346,9 +373,19 @@ public final class Feed {
     }
 
     RollCallResponse rollCall(int partition) {
-        return partition < leaderClients.size()
-                ? leaderClients.get(partition).rollCall()
+        int index = partition - firstPartition();
+        return index >= 0 && index < leaderClients.size()
+                ? leaderClients.get(index).rollCall()
                 : RollCallResponse.getDefaultInstance();
+    }
+
+    void checkOrder(QueueOrder ofGroup) {
+        if (terms.hasBound() && terms.getBound().getOrder() != ofGroup) {
+            serial.execute(() -> {
+                dismiss("another order");
+                proceed();
+            });
+        }
     }
 
     /** Ends the consumers, and forgets the leases. */

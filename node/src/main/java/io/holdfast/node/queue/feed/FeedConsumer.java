@@ -12,6 +12,7 @@ import io.holdfast.node.response.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -48,6 +49,8 @@ final class FeedConsumer {
 
     private long idleSinceNanos;
     private boolean isReceiving;
+    /** What the receiver has heard last. */
+    private Optional<Boolean> wasActive = Optional.empty();
     /** No message waits behind a large one, because a stalled client would keep it on the heap. */
     private boolean isReceivingLarge;
 
@@ -131,6 +134,13 @@ final class FeedConsumer {
             sent = new CompletableFuture<>();
         }
         return sent;
+    }
+
+    void setActive(boolean isActive) {
+        if (admitted.isDone() && !wasActive.equals(Optional.of(isActive))) {
+            wasActive = Optional.of(isActive);
+            receiver.activeChanged(isActive);
+        }
     }
 
     void move() {

@@ -22,6 +22,7 @@ import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePartition;
 import java.time.Duration;
@@ -55,7 +56,7 @@ final class FeedCoordinator {
         /** The group with its current settings. */
         GroupRow group();
 
-        /** Never fails. Has the answers of the nodes that gave one. */
+        /** Never fails. Has the answers of the nodes that gave one. It makes the bound feeds attend again. */
         CompletableFuture<Map<Integer, RollCallResponse>> rollCall();
 
         boolean isGone(String member);
@@ -88,6 +89,8 @@ final class FeedCoordinator {
     private long term = -1;
     private boolean isCallingRoll;
     private boolean hadConsumers;
+    /** How many are running. */
+    private int seeks;
 
     /** The feed that has the turn of an exclusive group at the queue coordinator. */
     private @Nullable FeedState active;
@@ -120,7 +123,16 @@ final class FeedCoordinator {
         return call(() -> {
             Attendance attendance = request.getAttendance();
             FeedState feedState = feedStates.of(attendance.getMember());
-            if (request.getPartition() == 0 && feedStates.conflicts(attendance)) {
+            if (attendance.getTerms().hasBound() && attendance.getConsumers() > 0) {
+                if (feedState.isSought) {
+                    return CompletableFuture.completedFuture(
+                            AttendResponse.newBuilder().setSought(true).build());
+                }
+                if (seeks > 0) {
+                    throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: a seek is running");
+                }
+            }
+            if (feedStates.conflicts(attendance, request.getPartition())) {
                 return CompletableFuture.completedFuture(
                         AttendResponse.newBuilder().setConflict(true).build());
             }
@@ -137,13 +149,13 @@ final class FeedCoordinator {
             CompletableFuture<Boolean> isReconciled = request.hasHeld()
                     ? reconcile(feedState, request.getHeld())
                     : CompletableFuture.completedFuture(feedState.isReconciled);
-            boolean mustMove = sticky.mustMove(feedState, List.of());
+            AttendResponse.Builder response =
+                    AttendResponse.newBuilder().setNeedsOwnFeeds(sticky.mustMove(feedState, List.of()));
+            if (feedState.isBound() && isExclusive()) {
+                response.setActive(feedState == active);
+            }
             return noted.thenCombine(
-                    isReconciled,
-                    (ok, is) -> AttendResponse.newBuilder()
-                            .setNeedsHeld(!is)
-                            .setNeedsOwnFeeds(mustMove)
-                            .build());
+                    isReconciled, (ok, is) -> response.setNeedsHeld(!is).build());
         });
     }
 
@@ -192,7 +204,7 @@ final class FeedCoordinator {
     CompletableFuture<TakeResponse> take(TakeRequest request) {
         return call(() -> {
             FeedState feedState = feedStates.of(request.getMember());
-            if (!feedState.isReconciled || feedState.epoch != request.getEpoch()) {
+            if (!feedState.isReconciled || feedState.isSought || feedState.epoch != request.getEpoch()) {
                 return CompletableFuture.completedFuture(NEEDS_HELD);
             }
             if (isOutdated(feedState, request)) {
@@ -235,6 +247,8 @@ final class FeedCoordinator {
                     .setOffset(leased.offset())
                     .setLeaseId(leased.leaseId())
                     .setDelivered(leased.delivered())
+                    .setFailed(leased.failed())
+                    .setAppendMs(leased.appendMs())
                     .setRecord(RecordConversion.toApi(leased.record())));
         }
         if (isExclusive() && feedState != active) {
@@ -251,6 +265,24 @@ final class FeedCoordinator {
                 ? response.setRemaining(progress().getReady()).build()
                 : response.setHasMore(kept().hasReady(groupId) || credit().hasRecordsFor(groupId, feedState.member))
                         .build();
+    }
+
+    /** Ends the consumers of the bound feeds, and admits no new ones until the seek has ended. */
+    CompletableFuture<Long> fenced(Supplier<CompletableFuture<Long>> seek) {
+        return call(() -> {
+            List<FeedState> bound =
+                    feedStates.all().stream().filter(FeedState::isBound).toList();
+            bound.forEach(feedState -> feedState.isSought = true);
+            scheduler.end((feedState, take) -> feedState.isSought);
+            if (!bound.isEmpty()) {
+                node.rollCall();
+            }
+            seeks++;
+            return CompletableFuture.allOf(
+                            bound.stream().map(feedState -> feedState.busy).toArray(CompletableFuture[]::new))
+                    .thenComposeAsync(ok -> seek.get(), serial::execute)
+                    .whenCompleteAsync((from, failure) -> seeks--, serial::execute);
+        });
     }
 
     /** Call it about once per second. */
@@ -372,6 +404,10 @@ final class FeedCoordinator {
         }
         if (before != null && before != active) {
             before.busy.thenRun(() -> kept().left(holder(before)));
+            if (isExclusive() && active != null && (before.isBound() || active.isBound())) {
+                scheduler.end((feedState, take) -> feedState == before);
+                node.rollCall();
+            }
         }
         boolean hasConsumers = feedStates.consumers() > 0;
         boolean hasLastLeft = hadConsumers && !hasConsumers;

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,6 +144,12 @@ final class FeedCoordinators {
                 .seal(request)
                 .thenApply(isSealed ->
                         SealQueueResponse.newBuilder().setSealed(isSealed).build());
+    }
+
+    CompletableFuture<Long> fenced(long groupId, int partition, Supplier<CompletableFuture<Long>> seek) {
+        return state.image().supports(FeatureLevel.FOURTH)
+                ? coordinator(groupId, partition).fenced(seek)
+                : seek.get();
     }
 
     private FeedCoordinator coordinatorFor(String member, long groupId, int partition) {

@@ -24,6 +24,8 @@ final class FeedState {
 
     /** Ticks since the last call. Unlike time, they do not pass while this node is paused. */
     int silentTicks;
+    /** Whether a seek has ended its consumer. A bound feed never gets another one. */
+    boolean isSought;
 
     FeedState(String member) {
         this.member = member;
@@ -36,6 +38,14 @@ final class FeedState {
 
     boolean isDominant() {
         return attendance.getConsumers() > 0 && attendance.getTerms().getDominant();
+    }
+
+    int priority() {
+        return attendance.getCandidate().getPriority();
+    }
+
+    boolean isBound() {
+        return attendance.getTerms().hasBound();
     }
 
     boolean isSticky() {

@@ -14,6 +14,11 @@ final class FeedStates {
     static final Comparator<Candidate> NEXT_ACTIVE =
             Comparator.comparingInt(Candidate::getPriority).reversed().thenComparingLong(Candidate::getSinceMs);
 
+    private static final Comparator<FeedState> OWNERS = Comparator.comparingInt(FeedState::priority)
+            .reversed()
+            .thenComparing(feed -> feed.attendance.getTerms().getBound().getSortKey())
+            .thenComparingLong(feed -> feed.attendance.getCandidate().getSinceMs());
+
     private final Map<String, FeedState> feedStates = new LinkedHashMap<>();
 
     private @Nullable FeedState active;
@@ -42,12 +47,15 @@ final class FeedStates {
                 .sum();
     }
 
-    /** Whether an exclusive consumer would meet another consumer. */
-    boolean conflicts(Attendance attendance) {
+    /** Whether an exclusive consumer would meet another consumer. Between feeds of all partitions, only the first partition decides. */
+    boolean conflicts(Attendance attendance, int partition) {
         return attendance.getConsumers() > 0
                 && feedStates.values().stream()
                         .anyMatch(other -> !other.member.equals(attendance.getMember())
                                 && other.attendance.getConsumers() > 0
+                                && (partition == 0
+                                        || other.isBound()
+                                        || attendance.getTerms().hasBound())
                                 && (attendance.getExclusive() || other.attendance.getExclusive()));
     }
 
@@ -57,7 +65,7 @@ final class FeedStates {
         activeId = feedState.attendance.getCandidate().getId();
     }
 
-    /** The feed of the single active consumer; null without consumers. Another one is chosen only when that consumer has left. */
+    /** The feed of the single active consumer; null without consumers. Unless it is bound, it stays until that consumer has left. */
     @Nullable
     FeedState active() {
         if (active == null || active.attendance.getCandidate().getId() != activeId) {
@@ -67,6 +75,20 @@ final class FeedStates {
                     .min(Comparator.comparing(feedState -> feedState.attendance.getCandidate(), NEXT_ACTIVE))
                     .ifPresent(this::resume);
         }
+        if (active != null && active.isBound()) {
+            resume(ownerOf(active.attendance.getTerms().getBound().getPartition()));
+        }
         return active;
+    }
+
+    /** Divides the partitions among the consumers of the highest priority, although each leader decides alone. */
+    private FeedState ownerOf(int partition) {
+        List<FeedState> sorted = feedStates.values().stream()
+                .filter(feed -> feed.attendance.hasCandidate())
+                .sorted(OWNERS)
+                .toList();
+        int top = sorted.get(0).priority();
+        return sorted.get(partition
+                % (int) sorted.stream().filter(feed -> feed.priority() == top).count());
     }
 }

@@ -66,6 +66,7 @@ final class LeaderClient {
     private boolean lacksMemory;
     private int getsInFlight;
     private long calledNanos;
+    private long attendedNanos;
 
     /** The take in flight for the consumers. */
     private @Nullable TakeRequest taking;
@@ -97,6 +98,9 @@ final class LeaderClient {
     /** Any thread. */
     RollCallResponse rollCall() {
         hadRollCall = true;
+        if (feed.terms.hasBound()) {
+            feed.wakeUp.run();
+        }
         Attendance known = recorded;
         return known == null
                 ? RollCallResponse.getDefaultInstance()
@@ -146,6 +150,10 @@ final class LeaderClient {
     }
 
     private boolean isCallDue() {
+        if (feed.terms.hasBound()
+                && !feed.registered.isEmpty()) { // only an attendance brings news, and a roll call can get lost
+            return hadRollCall || serial.nanoTime() - attendedNanos > CALL_NANOS;
+        }
         return taking == null
                 && (!feed.registered.isEmpty() || !settlements.isEmpty())
                 && serial.nanoTime() - calledNanos > CALL_NANOS;
@@ -166,6 +174,7 @@ final class LeaderClient {
         isAttending = true;
         hadRollCall = false;
         calledNanos = serial.nanoTime();
+        attendedNanos = calledNanos;
         // The queue can end with its last consumer, so that consumer's rejections come first.
         CompletableFuture<Void> settled =
                 request.getConsumerLeft() ? settlements.applied() : CompletableFuture.completedFuture(null);
@@ -187,16 +196,23 @@ final class LeaderClient {
             feed.refused(version);
             return;
         }
+        if (response.getSought()) {
+            feed.dismiss("a new position");
+            return;
+        }
         recorded = request.getAttendance();
         if (response.getNeedsHeld()) {
             mustReconcile();
         } else if (request.hasHeld()) {
             needsHeld = false;
         }
-        if (partition == 0 && hadRollCall) {
+        if (partition == feed.firstPartition() && hadRollCall) {
             feed.registered.nextVersion(); // attends again: a leader that has missed a consumer could delete its queue
-        } else if (partition == 0) {
+        } else if (partition == feed.firstPartition()) {
             feed.admitted(version);
+        }
+        if (response.hasActive()) {
+            feed.setActive(response.getActive());
         }
         if (response.getNeedsOwnFeeds()) {
             feed.needsOwnFeeds();

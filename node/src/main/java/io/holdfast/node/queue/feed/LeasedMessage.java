@@ -35,6 +35,8 @@ public final class LeasedMessage implements HeldMessage {
     final List<Credit> credits;
 
     private final int delivered;
+    private final int failed;
+    private final long appendMs;
     private final long timestampMs;
     private final long returnsBefore;
     private final QueueName queue;
@@ -69,6 +71,8 @@ public final class LeasedMessage implements HeldMessage {
         leaseId = taken.getLeaseId();
         returnsBefore = leaderClient.returnsBeforeTake;
         delivered = taken.getDelivered();
+        failed = taken.getFailed();
+        appendMs = taken.getAppendMs();
         record = taken.getRecord();
         heapBytes = heapBytes(record);
         timestampMs = Headers.millis(record.getEventTime());
@@ -100,7 +104,7 @@ public final class LeasedMessage implements HeldMessage {
         return read;
     }
 
-    /** The content as the topic has it, instead of {@link #message}. It can be called only once. */
+    @Override
     public synchronized Record takeRecord() {
         Record taken = record;
         if (taken == null) {
@@ -177,6 +181,16 @@ public final class LeasedMessage implements HeldMessage {
     }
 
     @Override
+    public int failureCount() {
+        return failed;
+    }
+
+    @Override
+    public long appendMs() {
+        return appendMs;
+    }
+
+    @Override
     public long timestampMs() {
         return timestampMs;
     }
@@ -188,8 +202,7 @@ public final class LeasedMessage implements HeldMessage {
 
     void countReturn(Verdict verdict) {
         long number = leaderClient.returns.incrementAndGet();
-        if (consumer != null
-                && verdict.keepsOrder(feed().terms.getSticky() || feed().terms.getDominant())) {
+        if (consumer != null && verdict.keepsOrder(feed().keepsOrder())) {
             consumer.returned(leaderClient.partition, number);
         }
     }

@@ -20,6 +20,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.PartitionTerms;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.message.QuorumQueues;
@@ -87,6 +88,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         FeedFailureDetector gone = new FeedFailureDetector(state, timer::nanoTime);
         coordinators = new FeedCoordinators(node, queues, gone, this::rollCall, deleteQueue);
         leaders = new LeaderCalls(node, coordinators, queues);
+        queues.fenceSeeksWith(coordinators::fenced);
         node.api().addInternal(coordinators.service());
         checkedGroups = state.image().groups();
         state.watch(watcher);
@@ -103,19 +105,27 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                 MemberSelection.checkPossible(group(queue).getConfig());
             }
             return new MovableConsumer(
-                            (isSticky, asked, to) -> feed(
-                                            queue,
-                                            FeedTerms.newBuilder()
-                                                    .setSelector(
-                                                            asked.selector().text())
-                                                    .setSticky(isSticky)
-                                                    .setDominant(asked.isDominant())
-                                                    .build())
-                                    .consume(name, asked, to, connection),
+                            (isSticky, asked, to) ->
+                                    feed(queue, terms(asked, isSticky)).consume(name, asked, to, connection),
                             name.hasQuorumRules() ? QuorumQueues.effective(options, name.name()) : options,
                             receiver)
                     .start();
         });
+    }
+
+    private static FeedTerms terms(ConsumerOptions options, boolean isSticky) {
+        FeedTerms.Builder terms = FeedTerms.newBuilder()
+                .setSelector(options.selector().text())
+                .setSticky(isSticky)
+                .setDominant(options.isDominant());
+        PartitionTerms bound = options.bound();
+        if (bound != null) {
+            terms.getBoundBuilder()
+                    .setPartition(bound.partition())
+                    .setOrder(bound.order())
+                    .setSortKey(bound.sortKey());
+        }
+        return terms.build();
     }
 
     /** Takes one message, and sees each that was stored before the call. The count is that of the message's partition. */
@@ -134,6 +144,10 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                                 .setIsUse(isUse)
                                 .build()))
                 .thenApply(parts -> parts.get(0).toBuilder()
+                        .setConsumers(parts.stream()
+                                .mapToInt(QueueCounts::getConsumers)
+                                .max()
+                                .orElse(0))
                         .setReady(
                                 parts.stream().mapToLong(QueueCounts::getReady).sum())
                         .setHeld(parts.stream().mapToLong(QueueCounts::getHeld).sum())
@@ -272,18 +286,20 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         FeedKey key = new FeedKey(
                 group.getGroupId(),
                 terms,
-                terms.getSticky() || terms.getDominant() ? feedNumbers.incrementAndGet() : 0);
+                terms.getSticky() || terms.getDominant() || terms.hasBound() ? feedNumbers.incrementAndGet() : 0);
         if (!key.isPlain()
                 && !feeds.containsKey(key)
                 && feeds.size() >= FEEDS_PER_GROUP_MAX
                 && feeds.keySet().stream()
-                                .filter(other -> other.groupId == key.groupId)
+                                .filter(other -> other.groupId == key.groupId
+                                        && other.terms.getBound().getPartition()
+                                                == terms.getBound().getPartition())
                                 .count()
                         >= FEEDS_PER_GROUP_MAX) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OVERLOADED,
                     "use fewer consumers: on one node, a queue can have " + FEEDS_PER_GROUP_MAX
-                            + " that have different selectors or sticky keys, or are exclusive");
+                            + " that have different selectors or sticky keys, are exclusive, or read one partition");
         }
         return feeds.compute(
                         key,
@@ -327,6 +343,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
             if (group == null || topic == null) {
                 end(id, LoggedQueues::deleted);
             } else {
+                wanted.feed.checkOrder(group.getConfig().getOrder());
                 wanted.feed.tick(groupSettings(group, topic), () -> {
                     if (timer.nanoTime() - wanted.lastNanos > (id.isPlain() ? LINGER_NANOS : LINGER_WITH_TERMS_NANOS)) {
                         feeds.remove(id, wanted);

@@ -6,8 +6,10 @@ import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.PartitionTerms;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.Errors;
+import io.holdfast.v1.QueueOrder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -36,7 +38,8 @@ final class MovableConsumer implements QueueConsumer, MessageReceiver {
     }
 
     synchronized CompletableFuture<QueueConsumer> start() {
-        current = feeds.consume(false, options, this);
+        PartitionTerms bound = options.bound();
+        current = feeds.consume(bound != null && bound.order() == QueueOrder.QUEUE_ORDER_STICKY, options, this);
         return current.thenApply(admitted -> this);
     }
 
@@ -52,7 +55,9 @@ final class MovableConsumer implements QueueConsumer, MessageReceiver {
                 false,
                 options.priority(),
                 Stream.concat(options.credits().stream(), Stream.of(gate)).toList(),
-                options.selector());
+                options.selector(),
+                false,
+                options.bound());
         current = current.thenCompose(shared -> FutureFailures.caught(() -> feeds.consume(true, gated, receiver))
                 .handle((own, failure) -> shared.cancel().thenApply(left -> {
                     if (failure != null) {
@@ -85,6 +90,11 @@ final class MovableConsumer implements QueueConsumer, MessageReceiver {
     @Override
     public CompletableFuture<?> receive(List<HeldMessage> messages) {
         return receiver.receive(messages);
+    }
+
+    @Override
+    public void activeChanged(boolean isActive) {
+        receiver.activeChanged(isActive);
     }
 
     @Override

@@ -83,6 +83,11 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
     }
 
     @Override
+    public void activeChanged(boolean isActive) {
+        gateway.activeChanged(isActive);
+    }
+
+    @Override
     public void ended(Refusal cause) {
         if (isEnding.compareAndSet(false, true)) {
             gone.accept(this);

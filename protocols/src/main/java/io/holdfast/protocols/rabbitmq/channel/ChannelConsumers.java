@@ -10,6 +10,7 @@ import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.PartitionTerms;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.node.request.OpenCall;
@@ -17,6 +18,7 @@ import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
+import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.TransactionRef;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +61,14 @@ final class ChannelConsumers implements OpenCall {
     CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions asked, MessageReceiver receiver) {
         ConsumerOptions options = asked.effective(all.node.state().image().supports(FeatureLevel.FOURTH));
         RequestContext context = contexts.get();
-        return find(context, queue).thenCompose(source -> {
+        PartitionTerms bound = options.bound();
+        CompletableFuture<SourceQueue> found = bound == null
+                ? find(context, queue)
+                : find(context, queue)
+                        .thenCompose(source -> all.groups
+                                .prepare(context, source.queue(), bound)
+                                .thenApply(ok -> source));
+        return found.thenCompose(source -> {
             options.selector().checkLevel(all.node.state().image());
             ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
             whileOpen(() -> consumers.add(consumer));
@@ -85,6 +94,11 @@ final class ChannelConsumers implements OpenCall {
             @Override
             public @Nullable Binding subscribedTo() {
                 return receiver.subscribedTo();
+            }
+
+            @Override
+            public void activeChanged(boolean isActive) {
+                receiver.activeChanged(isActive);
             }
 
             @Override
@@ -135,6 +149,19 @@ final class ChannelConsumers implements OpenCall {
                 .thenApply(ok -> passed.stream()
                         .findFirst()
                         .map(message -> new GetResult(message, got.remaining(), got.isCounted())));
+    }
+
+    CompletableFuture<Void> accept(String queue, int partition, List<Long> offsets, boolean isCumulative) {
+        RequestContext context = contexts.get();
+        return queues.apply(queue)
+                .thenCompose(found -> all.groups.accept(context, found, partition, offsets, isCumulative));
+    }
+
+    CompletableFuture<Integer> countConsumers(String queue) {
+        RequestContext context = contexts.get();
+        return find(context, queue)
+                .thenCompose(source -> all.logged.counts(context, source.queue(), false))
+                .thenApply(QueueCounts::getConsumers);
     }
 
     CompletableFuture<?> checkMayConsume(String queue) {

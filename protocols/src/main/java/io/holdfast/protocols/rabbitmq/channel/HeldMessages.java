@@ -11,6 +11,7 @@ import io.holdfast.node.queue.feed.Feed;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.Record;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -108,6 +109,21 @@ final class HeldMessages {
         @Override
         public HeldRecords.Place place() {
             return inQueue.place();
+        }
+
+        @Override
+        public Record takeRecord() {
+            return inQueue.takeRecord();
+        }
+
+        @Override
+        public int failureCount() {
+            return inQueue.failureCount();
+        }
+
+        @Override
+        public long appendMs() {
+            return inQueue.appendMs();
         }
 
         @Override

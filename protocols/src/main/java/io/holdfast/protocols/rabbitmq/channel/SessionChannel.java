@@ -106,6 +106,16 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
+    public CompletableFuture<Void> accept(String queue, int partition, List<Long> offsets, boolean isCumulative) {
+        return consumers.accept(queue, partition, offsets, isCumulative);
+    }
+
+    @Override
+    public CompletableFuture<Integer> countConsumers(String queue) {
+        return consumers.countConsumers(queue);
+    }
+
+    @Override
     public CompletableFuture<?> checkMayConsume(String queue) {
         return consumers.checkMayConsume(queue);
     }

@@ -116,6 +116,16 @@ public final class ScriptedBroker {
         }
 
         @Override
+        public CompletableFuture<Void> accept(String queue, int partition, List<Long> offsets, boolean isCumulative) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<Integer> countConsumers(String queue) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<?> checkMayConsume(String queue) {
             return CompletableFuture.completedFuture(null);
         }
