@@ -54,6 +54,7 @@
     <pubsub.version>1.164.0</pubsub.version>
     <activemq.version>6.3.3</activemq.version>
     <camel.version>4.17.0</camel.version>
+    <pulsar.version>4.2.4</pulsar.version>
     <rocketmq.version>5.5.0</rocketmq.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.5</junit.version>
@@ -266,6 +267,11 @@
       <!-- The codecs of OpenWire and AMQP 1.0. -->
       <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-client</artifactId><version>${activemq.version}</version></dependency>
       <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId><version>1.5.0</version></dependency>
+      <!-- Only for the generated codec of Pulsar's commands, which needs nothing but Netty. -->
+      <dependency>
+        <groupId>org.apache.pulsar</groupId><artifactId>pulsar-common</artifactId><version>${pulsar.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <!-- Clients of JMS and their original server, for tests and fault injection. -->
       <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><version>2.10.0</version>
         <exclusions>

@@ -52,6 +52,10 @@ listen:
   nsq-http-port: 0
   # For clients that speak the remoting protocol of RocketMQ, as name server and broker, usually 9876. 0: off.
   rocketmq-port: 0
+  # For clients that speak the binary protocol of Pulsar, usually 6650. 0: off.
+  pulsar-port: 0
+  # For Pulsar's admin API, usually 8080. 0: off.
+  pulsar-http-port: 0
   # For serializers and other clients of Confluent's Schema Registry, usually 8081. 0: off.
   schema-port: 0
 
@@ -68,6 +72,8 @@ advertise:
   nsq: ""
   # For the routes that RocketMQ's clients get. Empty: node.host and listen.rocketmq-port.
   rocketmq: ""
+  # For the lookups of Pulsar's clients. Empty: node.host and listen.pulsar-port.
+  pulsar: ""
 
 kafka:
   # Create a topic that a Kafka client names and that does not exist.

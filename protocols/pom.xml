@@ -4,7 +4,7 @@
   <parent><groupId>io.holdfast</groupId><artifactId>holdfast-parent</artifactId><version>0.3.0</version></parent>
   <artifactId>holdfast-protocols</artifactId>
   <name>Holdfast protocols</name>
-  <description>Kafka, AMQP, STOMP, OpenWire, MQTT, NATS, NSQ, RocketMQ and Google Pub/Sub. A node serves them if this jar is on its class path.</description>
+  <description>Kafka, AMQP, STOMP, OpenWire, MQTT, NATS, NSQ, RocketMQ, Pulsar and Google Pub/Sub. A node serves them if this jar is on its class path.</description>
 
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>
@@ -12,6 +12,7 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-client</artifactId></dependency>
     <dependency><groupId>org.apache.qpid</groupId><artifactId>protonj2</artifactId></dependency>
+    <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-common</artifactId></dependency>
     <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-cloud-pubsub-v1</artifactId></dependency>
     <dependency><groupId>com.google.api.grpc</groupId><artifactId>grpc-google-cloud-pubsub-v1</artifactId></dependency>
   </dependencies>
@@ -62,6 +63,7 @@
             <fuzz target="mqtt.wire.CodecFuzzer" covered="io.holdfast.**:io.netty.handler.codec.mqtt.**"/>
             <fuzz target="nsq.NsqCommandFuzzer"/>
             <fuzz target="rocketmq.FrameFuzzer"/>
+            <fuzz target="pulsar.SendFuzzer" covered="io.holdfast.**:org.apache.pulsar.**"/>
             <fuzz target="jms.SelectorFuzzer"/>
             <fuzz target="jms.openwire.OpenWireFuzzer" covered="io.holdfast.**:org.apache.activemq.**"/>
             <fuzz target="jms.amqp10.SectionsFuzzer" covered="io.holdfast.**:org.apache.qpid.**"/>

@@ -23,7 +23,7 @@ const STALL_SHOWN_SECONDS = 10;
 const CONSUMERS_SHOWN = 100;
 
 /** @type {Object<string, string>} */
-const PROTOCOLS = { grpc: 'gRPC', kafka: 'Kafka', amqp10: 'AMQP 1.0', openwire: 'OpenWire', 'nsq-http': 'NSQ HTTP', pubsub: 'Pub/Sub', 'rabbitmq-http': 'RabbitMQ HTTP', rocketmq: 'RocketMQ', schema: 'Schema Registry' };
+const PROTOCOLS = { grpc: 'gRPC', kafka: 'Kafka', amqp10: 'AMQP 1.0', openwire: 'OpenWire', 'nsq-http': 'NSQ HTTP', pubsub: 'Pub/Sub', pulsar: 'Pulsar', 'pulsar-http': 'Pulsar HTTP', 'rabbitmq-http': 'RabbitMQ HTTP', rocketmq: 'RocketMQ', schema: 'Schema Registry' };
 
 /** @param {string} protocol */
 export const protocolName = (protocol) => PROTOCOLS[protocol] ?? protocol.toUpperCase();

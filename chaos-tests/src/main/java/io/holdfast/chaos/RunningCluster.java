@@ -60,6 +60,8 @@ public abstract class RunningCluster implements AutoCloseable {
     private static final int OPENWIRE_PORT = 61616;
     private static final int NSQ_PORT = 4150;
     private static final int ROCKETMQ_PORT = 9876;
+    private static final int PULSAR_PORT = 6650;
+    private static final int PULSAR_HTTP_PORT = 6680;
 
     /** The setting with which nodes serve STOMP clients. */
     public static final String STOMP = "listen.stomp-port=" + STOMP_PORT;
@@ -71,6 +73,8 @@ public abstract class RunningCluster implements AutoCloseable {
 
     public static final String OPENWIRE = "listen.openwire-port=" + OPENWIRE_PORT;
     public static final String ROCKETMQ = "listen.rocketmq-port=" + ROCKETMQ_PORT;
+    public static final String PULSAR = "listen.pulsar-port=" + PULSAR_PORT;
+    public static final String PULSAR_HTTP = "listen.pulsar-http-port=" + PULSAR_HTTP_PORT;
     public static final String NSQ = "listen.nsq-port=" + NSQ_PORT;
     public static final String NSQ_HTTP = "listen.nsq-http-port=" + (NSQ_PORT + 1);
 
@@ -153,6 +157,14 @@ public abstract class RunningCluster implements AutoCloseable {
 
     public String rocketMqAddress(int nodeId) {
         return layout.node(nodeId).host() + ":" + ROCKETMQ_PORT;
+    }
+
+    public String pulsarAddress(int nodeId) {
+        return layout.node(nodeId).host() + ":" + PULSAR_PORT;
+    }
+
+    public String pulsarHttpAddress(int nodeId) {
+        return layout.node(nodeId).host() + ":" + PULSAR_HTTP_PORT;
     }
 
     public String nsqHttpAddress(int nodeId) {

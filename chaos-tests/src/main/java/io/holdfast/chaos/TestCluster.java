@@ -55,6 +55,8 @@ public final class TestCluster extends RunningCluster {
                         NSQ,
                         NSQ_HTTP,
                         ROCKETMQ,
+                        PULSAR,
+                        PULSAR_HTTP,
                         SCHEMA,
                         "listen.rabbitmq-http-port=" + MANAGEMENT_PORT)
                 .map(setting -> setting.replace("=", ": "))

@@ -235,6 +235,25 @@ class ArchitectureTest {
     }
 
     @Test
+    void shouldUseOnlyTheCodecOfPulsarInItsGateway() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.holdfast.protocols.pulsar", "io.holdfast.chaos..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.pulsar..")
+                .check(classes);
+        noClasses()
+                .that()
+                .resideInAPackage("io.holdfast.protocols.pulsar")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("org.apache.pulsar..")
+                        .and(not(resideInAnyPackage("org.apache.pulsar.common.api.proto"))))
+                .because("a node has none of the libraries that the rest of pulsar-common needs")
+                .check(classes);
+    }
+
+    @Test
     void shouldKeepKafkaInItsGateway() {
         noClasses()
                 .that()

@@ -158,7 +158,8 @@ class DeployIT {
                                 RunningCluster.STOMP,
                                 RunningCluster.OPENWIRE,
                                 RunningCluster.NSQ,
-                                RunningCluster.ROCKETMQ));
+                                RunningCluster.ROCKETMQ,
+                                RunningCluster.PULSAR));
                 HoldfastClient client = cluster.connect()) {
             client.topics().create("mirror", 1, 1);
             MirroredTopic source = client.mirrors().describe("mirror");

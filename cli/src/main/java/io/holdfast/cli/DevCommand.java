@@ -34,7 +34,7 @@ final class DevCommand implements Callable<Integer> {
             defaultValue = "7400",
             converter = Arguments.Port.class,
             description = "API port. The node also uses the next three ports. Those for Kafka (9092), NATS (4222),"
-                    + " AMQP (5672), STOMP (61613), MQTT (1883), OpenWire (61616), NSQ (4150, 4151), RocketMQ (9876), RabbitMQ's management API (15672)"
+                    + " AMQP (5672), STOMP (61613), MQTT (1883), OpenWire (61616), NSQ (4150, 4151), RocketMQ (9876), Pulsar (6650, 6680), RabbitMQ's management API (15672)"
                     + " and the schema registry (8081) move with it. Default: ${DEFAULT-VALUE}.")
     int port;
 

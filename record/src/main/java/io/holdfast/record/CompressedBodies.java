@@ -5,7 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
 
 /** Decompresses the body of one message within a limit. A larger one causes a {@link BatchTooLargeException}. Stateless. */
 public final class CompressedBodies {
@@ -43,6 +47,34 @@ public final class CompressedBodies {
             throw new InvalidBatchException("it needs a dictionary");
         }
         return plain;
+    }
+
+    /** For zlib that may have no end mark, so the caller must check the size. Allocates {@code bytesMax}. */
+    public static byte[] inflateFlushed(byte[] compressed, int bytesMax) throws InvalidBatchException {
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(compressed);
+            byte[] plain = new byte[bytesMax + 1];
+            int size = inflater.inflate(plain);
+            if (size > bytesMax) {
+                throw tooLarge(bytesMax);
+            }
+            return Arrays.copyOf(plain, size);
+        } catch (DataFormatException e) {
+            throw new InvalidBatchException("it is not valid zlib: " + e.getMessage(), e);
+        } finally {
+            inflater.end();
+        }
+    }
+
+    /** For LZ4 without a frame. Allocates {@code bytesMax}. A larger block looks like a damaged one. */
+    public static byte[] lz4Block(byte[] compressed, int bytesMax) throws InvalidBatchException {
+        NativeLibraries.require(Compression.LZ4);
+        try {
+            return LZ4Factory.fastestInstance().safeDecompressor().decompress(compressed, bytesMax);
+        } catch (LZ4Exception | IndexOutOfBoundsException e) {
+            throw new InvalidBatchException("it is not valid LZ4 of at most " + bytesMax + " bytes", e);
+        }
     }
 
     private static BatchTooLargeException tooLarge(int bytesMax) {

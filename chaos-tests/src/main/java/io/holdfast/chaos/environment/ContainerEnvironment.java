@@ -120,6 +120,7 @@ public final class ContainerEnvironment implements Environment {
                 "  nsq-port: " + HostAndPort.fromString(nsqAddress(node)).getPort(),
                 "  rocketmq-port: "
                         + HostAndPort.fromString(rocketMqAddress(node)).getPort(),
+                "  pulsar-port: " + HostAndPort.fromString(pulsarAddress(node)).getPort(),
                 "  schema-port: " + HostAndPort.fromString(schemaAddress(node)).getPort(),
                 "cluster:",
                 "  initial-nodes: '" + initialNodes + "'",

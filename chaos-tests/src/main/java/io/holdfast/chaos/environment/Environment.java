@@ -83,6 +83,10 @@ public interface Environment extends AutoCloseable {
         return afterAmqp(node, 5);
     }
 
+    default String pulsarAddress(int node) {
+        return afterAmqp(node, 6);
+    }
+
     private String afterAmqp(int node, int ports) {
         HostAndPort amqp = HostAndPort.fromString(amqpAddress(node));
         return amqp.getHost() + ":" + (amqp.getPort() + ports);

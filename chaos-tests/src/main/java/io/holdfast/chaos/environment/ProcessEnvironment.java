@@ -131,6 +131,8 @@ public final class ProcessEnvironment implements Environment {
                 "" + HostAndPort.fromString(nsqAddress(id)).getPort(),
                 "HOLDFAST_LISTEN_ROCKETMQ_PORT",
                 "" + HostAndPort.fromString(rocketMqAddress(id)).getPort(),
+                "HOLDFAST_LISTEN_PULSAR_PORT",
+                "" + HostAndPort.fromString(pulsarAddress(id)).getPort(),
                 "HOLDFAST_LISTEN_SCHEMA_PORT",
                 "" + HostAndPort.fromString(schemaAddress(id)).getPort(),
                 "HOLDFAST_LISTEN_STOMP_PORT",

@@ -15,6 +15,9 @@ public enum LocalGateway {
     NSQ(Setting.LISTEN_NSQ_PORT, 4150, "NSQ clients"),
     NSQ_HTTP(Setting.LISTEN_NSQ_HTTP_PORT, 4151, "NSQ's HTTP API and lookup"),
     ROCKETMQ(Setting.LISTEN_ROCKETMQ_PORT, 9876, "RocketMQ's clients"),
+    PULSAR(Setting.LISTEN_PULSAR_PORT, 6650, "Pulsar's clients"),
+    /** Not Pulsar's 8080, which the application under development often needs. */
+    PULSAR_HTTP(Setting.LISTEN_PULSAR_HTTP_PORT, 6680, "Pulsar's admin API"),
     SCHEMA(Setting.LISTEN_SCHEMA_PORT, 8081, "Schema Registry clients");
 
     private static final int USUAL_API_PORT = 7400;

@@ -67,7 +67,7 @@ public final class TopicView {
         return view != null && 2 * view.down().size() >= view.replicas().size();
     }
 
-    private PartitionView partition(int partition) {
+    public PartitionView partition(int partition) {
         PartitionAssignment assignment = row.getAssignments(partition);
         List<Integer> replicas = assignment.getReplicaNodesList();
         boolean moves = assignment.getUnconfirmedChange() != 0;

@@ -41,6 +41,12 @@ public final class RecordAttributes {
                 .build();
     }
 
+    /** The name that was given to {@link #header}. */
+    public static String name(Header header) {
+        String name = header.getName();
+        return name.startsWith(HeaderNames.ESCAPE_PREFIX) ? name.substring(HeaderNames.ESCAPE_PREFIX.length()) : name;
+    }
+
     /** Of several headers with one name, the last counts. A dead letter names its source as one of Pub/Sub does. */
     public static Map<String, String> attributes(Record record) {
         if (record.getHeadersCount() == 0) {
@@ -51,7 +57,7 @@ public final class RecordAttributes {
             String name = header.getName();
             String value = text(header.getValue());
             if (name.startsWith(HeaderNames.ESCAPE_PREFIX)) {
-                attributes.put(name.substring(HeaderNames.ESCAPE_PREFIX.length()), value);
+                attributes.put(name(header), value);
             } else if (name.equals(HeaderNames.DEAD_LETTER_PREFIX + "group")) {
                 attributes.put(SOURCE + "SubscriptionProject", ProjectNames.projectOf(value));
                 attributes.put(SOURCE + "Subscription", ProjectNames.idOf(value));

@@ -1,0 +1,43 @@
+package io.holdfast.protocols.pulsar;
+
+import io.holdfast.node.config.Setting;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.CommandGateway;
+import io.holdfast.node.gateway.GatewayContext;
+import io.holdfast.node.gateway.GatewayMetrics;
+import io.holdfast.node.gateway.OpenConnections;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Serves clients that speak the binary protocol of Pulsar. Each node serves all topics. */
+public final class PulsarGateway implements CommandGateway {
+    static final String NAME = Setting.LISTEN_PULSAR_PORT.gateway();
+
+    final GatewayContext core;
+    final GatewayMetrics metrics;
+    final PulsarTopics topics;
+    final OpenConnections<PulsarSession> connections;
+    final Set<ConnectionProducers.Claim> producerNames = ConcurrentHashMap.newKeySet();
+
+    public PulsarGateway(GatewayContext core) {
+        this.core = core;
+        metrics = core.newMetrics(NAME);
+        topics = new PulsarTopics(core);
+        connections = new OpenConnections<>(metrics.connections());
+    }
+
+    @Override
+    public CommandConnection.Protocol connected(CommandConnection connection) {
+        return connections.add(connection, new PulsarSession(connection, this));
+    }
+
+    /** Adds the handlers of a client that has logged in. */
+    void serve(PulsarSession session, CommandTable commands) {
+        new Lookups(session).addTo(commands);
+    }
+
+    @Override
+    public void drain() {
+        connections.drain(PulsarSession::drain);
+    }
+}
