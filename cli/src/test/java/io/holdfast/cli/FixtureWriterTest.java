@@ -173,6 +173,11 @@ class FixtureWriterTest {
     }
 
     @Test
+    void writeNumbers() throws Exception {
+        writeTopics("numbers", (client, topic) -> new StoredNumbers(client, topic).write());
+    }
+
+    @Test
     void writeSelections() throws Exception {
         writeTopics("selections", (client, topic) -> new StoredSelections(client).write(topic));
     }

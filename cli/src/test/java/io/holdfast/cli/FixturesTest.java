@@ -279,6 +279,29 @@ class FixturesTest {
         }
     }
 
+    @Test
+    void shouldOpenTheNumbersOfProducers() throws Exception {
+        try (Node node = OneNode.start(
+                        unzip(4, "ratis-numbers"),
+                        host,
+                        "partitions.engine=ratis",
+                        "producers.named-idle-expiry=4000d");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            for (String topic : List.of("checkpoint", "log")) {
+                new StoredNumbers(client, topic).assertTopicKept();
+                new StoredNumbers(client, topic).assertContinues();
+            }
+            new StoredNumbers(client, "log").assertKeepsOnlyRecentRecords();
+            List.of("checkpoint", "log").forEach(client.topics()::delete);
+
+            CommandRun.output("backup", "restore", unzip(4, "numbers-backup").toString(), "-a", node.address());
+
+            new StoredNumbers(client, "log").assertTopicKept();
+            assertThat(CommandRun.output("export", "-a", node.address()))
+                    .contains("partitioned: true", "deduplicate: true", "keep-settled-for:");
+        }
+    }
+
     private void openAndRestore(int level, String name, BiConsumer<HoldfastClient, String> check) throws Exception {
         List<String> topics = List.of("checkpoint", "log");
         try (Node node = OneNode.start(unzip(level, "ratis-" + name), host, "partitions.engine=ratis");
