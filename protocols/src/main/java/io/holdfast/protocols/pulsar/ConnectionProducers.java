@@ -113,21 +113,27 @@ final class ConnectionProducers {
         }
         int partition = slot.claim.topic.partition();
         CompletableFuture<byte[]> schemaVersion = CompletableFuture.completedFuture(new byte[0]);
-        return schemaVersion.thenApplyAsync(
-                publisher -> {
-                    checkOpen(slot);
-                    slot.producer = new PulsarProducer(session, topic, partition, () -> disconnect(slot));
-                    if (request.hasProducerName()) {
-                        session.connection().socket().identify(slot.claim.name, "");
-                    }
-                    BaseCommand answer = PulsarFrame.of(BaseCommand.Type.PRODUCER_SUCCESS);
-                    answer.setProducerSuccess()
-                            .setRequestId(request.getRequestId())
-                            .setProducerName(slot.claim.name)
-                            .setSchemaVersion(schemaVersion.join());
-                    return answer;
-                },
-                session.connection().loop());
+        return schemaVersion
+                .thenComposeAsync(
+                        ok -> session.publisher().open(topic.name(), partition, slot.claim.name),
+                        gateway.core.executor())
+                .thenApplyAsync(
+                        publisher -> {
+                            checkOpen(slot);
+                            slot.producer =
+                                    new PulsarProducer(session, topic, partition, publisher, () -> disconnect(slot));
+                            if (request.hasProducerName()) {
+                                session.connection().socket().identify(slot.claim.name, "");
+                            }
+                            BaseCommand answer = PulsarFrame.of(BaseCommand.Type.PRODUCER_SUCCESS);
+                            answer.setProducerSuccess()
+                                    .setRequestId(request.getRequestId())
+                                    .setProducerName(slot.claim.name)
+                                    .setLastSequenceId(publisher.lastNumber())
+                                    .setSchemaVersion(schemaVersion.join());
+                            return answer;
+                        },
+                        session.connection().loop());
     }
 
     private void checkOpen(Slot slot) {

@@ -4,6 +4,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.ReplyQueue;
 import io.holdfast.node.gateway.TopicView;
+import io.holdfast.node.subject.router.NumberedPublisher;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.PublishResult;
 import java.util.List;
@@ -28,6 +29,7 @@ final class PulsarProducer {
     private final PulsarSession session;
     private final TopicView topic;
     private final int partition;
+    private final NumberedPublisher publisher;
     private final Runnable disconnect;
     private final ReplyQueue replies;
 
@@ -37,10 +39,12 @@ final class PulsarProducer {
     private boolean isDisconnected;
 
     /** @param disconnect tells the client that the producer is closed */
-    PulsarProducer(PulsarSession session, TopicView topic, int partition, Runnable disconnect) {
+    PulsarProducer(
+            PulsarSession session, TopicView topic, int partition, NumberedPublisher publisher, Runnable disconnect) {
         this.session = session;
         this.topic = topic;
         this.partition = partition;
+        this.publisher = publisher;
         this.disconnect = disconnect;
         replies = new ReplyQueue(session.connection().loop(), session.connection()::pauseUntil, UNANSWERED_SENDS_MAX);
     }
@@ -93,8 +97,7 @@ final class PulsarProducer {
             throw new PulsarError(ServerError.TopicNotFound, "open the producer again: its topic was replaced");
         }
         SentBatch.Unpacked unpacked = batch.unpack(WallClock.millis());
-        CompletableFuture<List<PublishResult>> stored =
-                session.publisher().publish(topic.name(), partition, unpacked.records());
+        CompletableFuture<List<PublishResult>> stored = publisher.publish(unpacked.records(), unpacked.numbers());
         session.gateway()
                 .metrics
                 .published(session.connection(), unpacked.records().size());
@@ -139,7 +142,7 @@ final class PulsarProducer {
                     .setMessage(error.text());
             session.send(refusal);
         }
-        if (!isFinal(error)) {
+        if (!isFinal(error) || publisher.isBroken()) {
             isDisconnected = true;
             disconnect.run();
         }
