@@ -13,7 +13,8 @@ import { badge, empty, table } from './table.js';
  *   delivered: Count, consumerCount: number, subscriptionCount: number, held?: string, stalledFor?: string, moreConsumers: boolean}} Connection
  * @typedef {{topic: string, partition: number, offset: string, heldFor: string}} HeldRecord
  * @typedef {{id: string, client: Client, kind: string, name: string, topic: string, group: string, queue: string, cancelled: boolean,
- *   held?: string, settled?: Count, stalledFor?: string, heldRecords: HeldRecord[]}} Consumer
+ *   held?: string, settled?: Count, stalledFor?: string, heldRecords: HeldRecord[], partition?: number, standby?: boolean,
+ *   outOfCredit?: boolean}} Consumer
  */
 
 /** A client that has made no progress for so long needs attention. */
@@ -51,8 +52,14 @@ export const STALLED = {
 /** @param {{held?: string, kind?: string}} one */
 export const heldText = ({ held, kind = 'QUEUE' }) => (held !== undefined ? count(held) : kind === 'QUEUE' ? 'unknown' : '–');
 
+/** @param {Consumer} one */
+function consumerBadges(one) {
+  const state = (one.cancelled && 'cancelled') || (one.standby && 'standby') || (one.outOfCredit && 'no credit');
+  return html`${one.partition === undefined ? nothing : badge(`partition ${one.partition}`)} ${state ? badge(state) : nothing}`;
+}
+
 /** @type {import('./table.js').Column<Consumer>} */
-export const CONSUMER = { head: 'Consumer', cell: (one) => html`<span class="text">${one.name || '–'}</span> ${one.cancelled ? badge('cancelled') : nothing}` };
+export const CONSUMER = { head: 'Consumer', cell: (one) => html`<span class="text">${one.name || '–'}</span> ${consumerBadges(one)}` };
 
 /** @type {import('./table.js').Column<Consumer>[]} */
 export const PROGRESS = [

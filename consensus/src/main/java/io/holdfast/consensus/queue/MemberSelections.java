@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the records for members with a selector or with sticky keys, at the leader of a partition. In memory only; any thread. */
 final class MemberSelections {
@@ -114,6 +115,38 @@ final class MemberSelections {
         return answer.ready();
     }
 
+    /** In a sticky group: an earlier record of the same key that waits for its retry, or is with a former owner. Reads one step from disk at most. */
+    @Nullable
+    Long blockerOf(long groupId, long offset, LogRecord record, long clockMs) {
+        int key = StickyKeys.of(record);
+        if (key == StickyKeys.NONE) {
+            return null;
+        }
+        List<StatusRange> suspects = partition.ask(table -> {
+            QueueState state = table.stateOrUnstarted(groupId, offset);
+            Set<String> owners =
+                    members.with(groupId, "", state.runs().leasedBy().keySet(), System.nanoTime());
+            return state.runs().within(Math.min(state.floor(), offset), offset).stream()
+                    .filter(run -> switch (run.status().phase()) {
+                        case RUN_PHASE_LEASED -> !StickyKeys.owns(run.status().member(), key, owners);
+                        case RUN_PHASE_WAITING -> run.status().dueMs() > clockMs;
+                        default -> false;
+                    })
+                    .toList();
+        });
+        long bytes = 0;
+        for (StatusRange run : suspects) {
+            for (long earlier = run.from(); earlier < run.to() && bytes < RecordScan.STEP_BYTES; earlier++) {
+                RecordCache.Found found = records.at(earlier);
+                if (found != null && StickyKeys.of(found.record()) == key) {
+                    return earlier;
+                }
+                bytes += found == null ? 0 : RecordCache.size(found.record());
+            }
+        }
+        return null;
+    }
+
     private Set<String> present(long groupId, MemberSelection selection, SelectionIndex.Question question) {
         return partition.ask(table -> members.with(
                 groupId,
@@ -162,10 +195,9 @@ final class MemberSelections {
     private static SelectionIndex.Matcher matcher(
             QueuePolicy policy, MemberSelection selection, String member, Set<String> owners) {
         return (offset, record) -> {
-            int key = isSticky(policy, selection) ? StickyKeys.ofMessageGroup(record) : StickyKeys.NONE;
-            if (key == StickyKeys.NONE && policy.isSticky()) {
-                key = StickyKeys.hash(record.key());
-            }
+            int key = policy.isSticky()
+                    ? StickyKeys.of(record)
+                    : hasMessageGroups(policy, selection) ? StickyKeys.ofMessageGroup(record) : StickyKeys.NONE;
             int deliveries = key == StickyKeys.NONE || StickyKeys.owns(member, key, owners)
                     ? selection.condition().applyAsInt(record)
                     : 0;

@@ -256,7 +256,9 @@ public final class QueueViews {
                 : policy;
         Long before = found == null
                 ? null
-                : dispatcher.askKeys(groupId, (group, backlog) -> group.blockerOf(offset, backlog));
+                : policy != null && policy.isSticky()
+                        ? dispatcher.selections.blockerOf(groupId, offset, found.record(), now)
+                        : dispatcher.askKeys(groupId, (group, backlog) -> group.blockerOf(offset, backlog));
         ExplainRecordResponse explained = partition.ask(table -> Explanation.of(
                 table.state(groupId),
                 ofRecord,

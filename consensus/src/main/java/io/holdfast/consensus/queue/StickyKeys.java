@@ -22,6 +22,12 @@ public final class StickyKeys {
                 : Hashing.murmur3_32_fixed().hashBytes(key).asInt() | 1;
     }
 
+    /** In a sticky group: the message group, or else the record's key. */
+    static int of(LogRecord record) {
+        int key = ofMessageGroup(record);
+        return key == NONE ? hash(record.key()) : key;
+    }
+
     public static int ofMessageGroup(LogRecord record) {
         return hash(header(record, HeaderNames.MESSAGE_GROUP));
     }

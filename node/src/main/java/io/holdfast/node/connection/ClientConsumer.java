@@ -7,6 +7,7 @@ import io.holdfast.record.WallClock;
 import io.holdfast.v1.ConsumerKind;
 import io.holdfast.v1.ConsumerStatus;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer in the registry. Any thread. */
@@ -24,6 +25,7 @@ public final class ClientConsumer {
     private volatile long polledMs = startMs;
     private volatile boolean isCancelled;
     private volatile @Nullable Runnable eviction;
+    private volatile Consumer<ConsumerStatus.Builder> state = status -> {};
 
     ClientConsumer(ClientConnection connection, long number, ConsumerStatus identity, @Nullable HeldRecords held) {
         this.connection = connection;
@@ -50,6 +52,12 @@ public final class ClientConsumer {
     /** @param task gives up what would outlive the connection, when an operator closes that. It must not block */
     public void onEviction(Runnable task) {
         eviction = task;
+    }
+
+    /** @param fields sets what only the owner knows, whenever an operator asks. It must not block */
+    public ClientConsumer reporting(Consumer<ConsumerStatus.Builder> fields) {
+        state = fields;
+        return this;
     }
 
     /** It gets no more messages. It stays listed while it holds some. */
@@ -109,6 +117,7 @@ public final class ClientConsumer {
                 .setClient(connection.identity())
                 .setStartTime(Timestamps.fromMillis(startMs))
                 .setCancelled(isCancelled);
+        state.accept(status);
         int count = heldCount();
         if (held != null && count != HeldRecords.UNKNOWN) {
             status.setHeld(count).setSettled(held.settled().status());

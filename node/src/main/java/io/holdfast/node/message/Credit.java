@@ -61,6 +61,10 @@ public final class Credit {
         return free;
     }
 
+    public synchronized boolean isUsedUp() {
+        return free() <= 0;
+    }
+
     private int free() {
         return limit.getAsInt() - taken;
     }

@@ -17,14 +17,18 @@ import io.holdfast.v1.ListConsumersRequest;
 import io.holdfast.v1.PeekQueueGroupResponse;
 import io.holdfast.v1.QueuedRecord;
 import io.holdfast.v1.RecordPhase;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the consumer that has a record which is leased to a node's feed. Any thread; does not block. */
+/** Finds the consumer that has a record which is leased to a node's feed, or those that cannot take a ready one. Any thread; does not block. */
 final class LeaseHolders {
+    private static final int NAMED_MAX = 10;
+
     private final AccessControl access;
     private final ClusterClients clients;
 
@@ -48,6 +52,12 @@ final class LeaseHolders {
 
     CompletableFuture<ExplainRecordResponse> addTo(
             RequestContext context, GroupRow group, ExplainRequest asked, ExplainRecordResponse answer) {
+        if (answer.getPhase() == RecordPhase.RECORD_PHASE_READY && maySeeConsumers(context)) {
+            return clients.consumers(context, consumersOf(group).build())
+                    .thenApply(found -> answer.toBuilder()
+                            .addAllExplanation(hindrances(found.getConsumersList(), asked.getPartition()))
+                            .build());
+        }
         HeldRecord place = place(asked.getPartition(), asked.getOffset());
         return find(context, group, isInFeed(answer.getPhase(), answer.getMember()) ? Set.of(place) : Set.of())
                 .thenApply(holders -> {
@@ -59,6 +69,29 @@ final class LeaseHolders {
                                     .addExplanation(sentence(holder))
                                     .build();
                 });
+    }
+
+    private static List<String> hindrances(List<ConsumerStatus> consumers, int partition) {
+        return consumers.stream()
+                .filter(one -> !one.getCancelled() && (!one.hasPartition() || one.getPartition() == partition))
+                .filter(one -> one.getStandby() || one.getOutOfCredit())
+                .sorted(Comparator.comparing(ConsumerStatus::getStandby))
+                .limit(NAMED_MAX)
+                .map(one ->
+                        "Consumer '" + one.getName() + "' at " + one.getClient().getAddress()
+                                + (one.getStandby()
+                                        ? " is on standby: another consumer is active."
+                                        : " has no credit (permits or prefetch) left, and holds " + one.getHeld()
+                                                + " records."))
+                .toList();
+    }
+
+    private boolean maySeeConsumers(RequestContext context) {
+        return access.may(context.principal(), Need.cluster(Action.ACTION_DESCRIBE));
+    }
+
+    private static ListConsumersRequest.Builder consumersOf(GroupRow group) {
+        return ListConsumersRequest.newBuilder().setTopic(group.getTopic()).setGroup(group.getName());
     }
 
     private static String sentence(ConsumerStatus holder) {
@@ -79,14 +112,10 @@ final class LeaseHolders {
 
     private CompletableFuture<Map<HeldRecord, ConsumerStatus>> find(
             RequestContext context, GroupRow group, Set<HeldRecord> places) {
-        if (places.isEmpty() || !access.may(context.principal(), Need.cluster(Action.ACTION_DESCRIBE))) {
+        if (places.isEmpty() || !maySeeConsumers(context)) {
             return CompletableFuture.completedFuture(Map.of());
         }
-        ListConsumersRequest request = ListConsumersRequest.newBuilder()
-                .setTopic(group.getTopic())
-                .setGroup(group.getName())
-                .addAllHolding(places)
-                .build();
+        ListConsumersRequest request = consumersOf(group).addAllHolding(places).build();
         return clients.consumers(context, request).thenApply(found -> {
             Map<HeldRecord, ConsumerStatus> holders = new HashMap<>();
             for (ConsumerStatus consumer : found.getConsumersList()) {

@@ -6,6 +6,7 @@ import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.PartitionTerms;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
@@ -30,6 +31,7 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
 
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     private final AtomicBoolean isEnding = new AtomicBoolean();
+    private volatile boolean isStandby;
 
     /** @param gone runs when the queue no longer calls the consumer */
     ChannelConsumer(SourceQueue source, HeldMessages held, MessageReceiver gateway, Consumer<ChannelConsumer> gone) {
@@ -45,12 +47,18 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
         int prefetch = options.credits().isEmpty()
                 ? Credit.UNLIMITED
                 : options.credits().get(0).limit();
-        ConsumerStatus identity = source.consumer(options.name())
+        ConsumerStatus.Builder identity = source.consumer(options.name())
                 .setExclusive(options.isExclusive() || options.isDominant())
                 .setAutoAck(options.credits().isEmpty())
-                .setPrefetch(prefetch == Credit.UNLIMITED ? 0 : prefetch)
-                .build();
-        inQueue.thenRun(() -> cancelled.thenRun(client.consumers().add(identity, holder)::cancel));
+                .setPrefetch(prefetch == Credit.UNLIMITED ? 0 : prefetch);
+        PartitionTerms bound = options.bound();
+        if (bound != null) {
+            identity.setPartition(bound.partition());
+        }
+        Consumer<ConsumerStatus.Builder> state = status -> status.setStandby(isStandby)
+                .setOutOfCredit(options.credits().stream().anyMatch(Credit::isUsedUp));
+        inQueue.thenRun(() -> cancelled.thenRun(
+                client.consumers().add(identity.build(), holder).reporting(state)::cancel));
     }
 
     List<Need> needs() {
@@ -84,6 +92,7 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
 
     @Override
     public void activeChanged(boolean isActive) {
+        isStandby = !isActive;
         gateway.activeChanged(isActive);
     }
 
