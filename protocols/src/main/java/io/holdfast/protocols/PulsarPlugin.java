@@ -16,6 +16,6 @@ public final class PulsarPlugin implements ProtocolPlugin {
     @Override
     public void start(ProtocolHost host) {
         host.addGateway(
-                Setting.LISTEN_PULSAR_PORT, () -> new PulsarGateway(host.core().gateway()));
+                Setting.LISTEN_PULSAR_PORT, () -> new PulsarGateway(host.core().gateway(), host.broker()));
     }
 }

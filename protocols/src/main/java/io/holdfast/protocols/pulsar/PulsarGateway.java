@@ -6,6 +6,7 @@ import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
+import io.holdfast.node.message.BrokerSession;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,12 +15,14 @@ public final class PulsarGateway implements CommandGateway {
     static final String NAME = Setting.LISTEN_PULSAR_PORT.gateway();
 
     final GatewayContext core;
+    final BrokerSession.Opener broker;
     final GatewayMetrics metrics;
     final PulsarTopics topics;
     final OpenConnections<PulsarSession> connections;
     final Set<ConnectionProducers.Claim> producerNames = ConcurrentHashMap.newKeySet();
 
-    public PulsarGateway(GatewayContext core) {
+    public PulsarGateway(GatewayContext core, BrokerSession.Opener broker) {
+        this.broker = broker;
         this.core = core;
         metrics = core.newMetrics(NAME);
         topics = new PulsarTopics(core);
@@ -33,6 +36,7 @@ public final class PulsarGateway implements CommandGateway {
 
     /** Adds the handlers of a client that has logged in. */
     void serve(PulsarSession session, CommandTable commands) {
+        new Consumers(session).addTo(commands);
         new Lookups(session).addTo(commands);
     }
 

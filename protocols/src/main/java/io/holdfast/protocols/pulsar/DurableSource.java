@@ -1,0 +1,280 @@
+package io.holdfast.protocols.pulsar;
+
+import com.google.common.math.IntMath;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.message.BrokerChannel;
+import io.holdfast.node.message.BrokerSession;
+import io.holdfast.node.message.ConsumerOptions;
+import io.holdfast.node.message.HeldMessage;
+import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.LinkCredit;
+import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.PartitionTerms;
+import io.holdfast.node.message.QueueConsumer;
+import io.holdfast.node.message.UnsentMessages;
+import io.holdfast.node.request.Errors;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.v1.QueueOrder;
+import io.holdfast.v1.Start;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.pulsar.common.api.proto.BaseCommand;
+import org.apache.pulsar.common.api.proto.CommandAck;
+import org.apache.pulsar.common.api.proto.CommandRedeliverUnacknowledgedMessages;
+import org.apache.pulsar.common.api.proto.CommandSubscribe;
+import org.apache.pulsar.common.api.proto.KeySharedMode;
+import org.apache.pulsar.common.api.proto.MessageIdData;
+import org.apache.pulsar.common.api.proto.ServerError;
+import org.jspecify.annotations.Nullable;
+
+/** One consumer's part of a {@link PulsarSubscription}, with its unacknowledged messages. On the event loop, except for the methods of {@link MessageReceiver}. */
+final class DurableSource implements MessageSource, MessageReceiver {
+    private static final int SETTLEMENT_BYTES = 64;
+
+    private final PulsarConsumer consumer;
+    private final CommandConnection connection;
+    private final PulsarSubscription subscription;
+    private final QueueOrder order;
+    private final ConsumerOptions options;
+    private final boolean isFromEarliest;
+    private final LinkCredit credit = new LinkCredit();
+    private final NavigableMap<Long, HeldMessage> held = new TreeMap<>();
+    private @Nullable CompletableFuture<BrokerSession> session;
+    private @Nullable BrokerChannel channel;
+    private @Nullable QueueConsumer admitted;
+    private boolean isStandby;
+
+    /** The acknowledgements by offset so far. It fails if the last one fails. */
+    private CompletableFuture<Void> accepted = CompletableFuture.completedFuture(null);
+
+    DurableSource(PulsarConsumer consumer, CommandSubscribe request) {
+        if (request.hasKeySharedMeta() && request.getKeySharedMeta().getKeySharedMode() == KeySharedMode.STICKY) {
+            throw PulsarError.unsupported("chosen hash ranges in Key_Shared");
+        }
+        this.consumer = consumer;
+        PulsarName topic = consumer.topic();
+        connection = consumer.session().connection();
+        subscription = PulsarSubscription.of(consumer.session(), topic, consumer.subscription());
+        isFromEarliest = request.getInitialPosition() == CommandSubscribe.InitialPosition.Earliest;
+        order = switch (request.getSubType()) {
+            case Exclusive, Failover -> QueueOrder.QUEUE_ORDER_EXCLUSIVE;
+            case Shared -> QueueOrder.QUEUE_ORDER_UNORDERED;
+            case Key_Shared -> QueueOrder.QUEUE_ORDER_STICKY;
+        };
+        options = new ConsumerOptions(
+                        consumer.name(),
+                        request.getSubType() == CommandSubscribe.SubType.Exclusive,
+                        request.hasPriorityLevel() ? -request.getPriorityLevel() : 0,
+                        List.of(credit.window()))
+                .in(new PartitionTerms(
+                        topic.partition(), order, topic.index() == PulsarName.WHOLE ? "" : consumer.name()));
+    }
+
+    private boolean hasSingleActive() {
+        return order == QueueOrder.QUEUE_ORDER_EXCLUSIVE;
+    }
+
+    @Override
+    public CompletableFuture<?> start() {
+        CompletableFuture<BrokerSession> opening = subscription
+                .createIfAbsent(order, isFromEarliest)
+                .thenCompose(ok ->
+                        consumer.session().gateway().broker.open(connection::context, DeclaredNames.ROOT, this::ended));
+        session = opening;
+        return opening.thenComposeAsync(this::consume, connection.loop());
+    }
+
+    private CompletableFuture<Void> consume(BrokerSession opened) {
+        if (consumer.isClosed()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        channel = opened.newChannel(connection.consumers());
+        return channel.consume(subscription.queue(), options, this).thenAccept(running -> admitted = running);
+    }
+
+    private BrokerChannel channel() {
+        return Objects.requireNonNull(channel);
+    }
+
+    @Override
+    public void flow(int permits) {
+        credit.set(IntMath.saturatedAdd(credit.left(), permits));
+    }
+
+    @Override
+    public CompletableFuture<?> receive(List<HeldMessage> messages) {
+        return CompletableFuture.runAsync(() -> UnsentMessages.send(messages, this::deliver), connection.loop())
+                .thenCompose(ok -> connection.output().whenRoom());
+    }
+
+    private void deliver(HeldMessage message) {
+        if (consumer.isClosed() || isStandby || credit.left() <= 0) {
+            message.settle(Verdict.UNSEEN);
+            return;
+        }
+        long offset = message.place().offset();
+        settle(offset, earlier -> earlier.settle(Verdict.RELEASE)); // its lease has ended
+        credit.spend();
+        held.put(offset, message);
+        consumer.deliver(offset, message.takeRecord(), message.failureCount());
+        message.passedOn();
+    }
+
+    private void settle(long offset, Consumer<HeldMessage> how) {
+        HeldMessage message = held.remove(offset);
+        if (message != null) {
+            credit.settling();
+            how.accept(message);
+        }
+    }
+
+    private void settle(Collection<Long> offsets, Verdict verdict) {
+        List.copyOf(offsets).forEach(offset -> settle(offset, message -> message.settle(verdict)));
+    }
+
+    /** No delivered message has another ledger, or is part of a batch. */
+    private List<Long> offsets(List<MessageIdData> ids) {
+        return ids.stream()
+                .filter(id ->
+                        id.getLedgerId() == consumer.topicId() && id.getEntryId() >= 0 && id.getAckSetsCount() == 0)
+                .map(MessageIdData::getEntryId)
+                .toList();
+    }
+
+    @Override
+    public void acknowledge(CommandAck ack) {
+        List<Long> offsets = offsets(ack.getMessageIdsList());
+        boolean isCumulative = ack.getAckType() == CommandAck.AckType.Cumulative;
+        if (ack.hasValidationError()) {
+            offsets.forEach(offset -> settle(
+                    offset, message -> message.reject("its client has discarded it: " + ack.getValidationError())));
+        } else if (!isCumulative
+                || (hasSingleActive() && offsets.size() == 1)) { // Pulsar ignores other cumulative ones
+            // A lease can have ended unnoticed, so a receipt needs the leader's answer about the offset.
+            List<Long> unsure = offsets.stream()
+                    .filter(offset -> ack.hasRequestId() || !held.containsKey(offset))
+                    .toList();
+            settle(isCumulative ? held.headMap(offsets.get(0), true).keySet() : offsets, Verdict.ACCEPT);
+            if (!unsure.isEmpty()) {
+                accepted = CompletableFuture.allOf(
+                        afterAccepts(),
+                        channel().accept(subscription.queue(), consumer.topic().partition(), unsure, isCumulative));
+                connection.holdUntil(accepted, (long) SETTLEMENT_BYTES * unsure.size());
+            }
+        }
+    }
+
+    private CompletableFuture<Void> afterAccepts() {
+        return accepted.exceptionally(deliveredAgain -> null);
+    }
+
+    @Override
+    public CompletableFuture<?> synced() {
+        return CompletableFuture.allOf(accepted, channel().synced());
+    }
+
+    private CompletableFuture<Void> afterAcknowledgements() {
+        return CompletableFuture.allOf(afterAccepts(), channel().synced());
+    }
+
+    /** As in Pulsar, a single active consumer gets all its messages again, and their count does not rise. */
+    @Override
+    public void redeliver(CommandRedeliverUnacknowledgedMessages command) {
+        if (hasSingleActive()) {
+            settle(held.keySet(), Verdict.RELEASE);
+        } else {
+            settle(
+                    command.getMessageIdsCount() == 0 ? held.keySet() : offsets(command.getMessageIdsList()),
+                    Verdict.REQUEUE);
+        }
+    }
+
+    @Override
+    public void activeChanged(boolean isActive) {
+        connection.execute(() -> {
+            isStandby = !isActive;
+            if (isStandby) {
+                settle(held.keySet(), Verdict.RELEASE);
+            }
+            if (!options.isExclusive() && !consumer.isClosed()) {
+                BaseCommand notice = PulsarFrame.of(BaseCommand.Type.ACTIVE_CONSUMER_CHANGE);
+                notice.setActiveConsumerChange().setConsumerId(consumer.id()).setIsActive(isActive);
+                consumer.session().send(notice);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<?> seek(Start to) {
+        return afterAcknowledgements().thenCompose(ok -> subscription.seek(to));
+    }
+
+    @Override
+    public CompletableFuture<Long> firstUnacknowledged() {
+        return afterAcknowledgements().thenCompose(ok -> subscription.floor());
+    }
+
+    /** A client unsubscribes from each partition alone, so the last of its consumers deletes the group. */
+    @Override
+    public CompletableFuture<?> unsubscribe(boolean isForced) {
+        return subscription
+                .deleteIf(() -> isForced ? CompletableFuture.completedFuture(true) : leave())
+                .whenCompleteAsync(
+                        (ok, failure) -> {
+                            if (failure != null && admitted == null) {
+                                consumer.disconnect();
+                            }
+                        },
+                        connection.loop());
+    }
+
+    /** Completes with whether it was the last consumer. */
+    private CompletableFuture<Boolean> leave() {
+        return countConsumers()
+                .thenComposeAsync(
+                        count -> {
+                            QueueConsumer running = admitted;
+                            if (count > 1 || running == null) {
+                                throw new PulsarError(
+                                        ServerError.MetadataError,
+                                        "close the other consumers of the subscription first");
+                            }
+                            admitted = null;
+                            return running.cancel();
+                        },
+                        connection.loop())
+                .thenCompose(ok -> countConsumers())
+                .thenApply(count -> count == 0);
+    }
+
+    private CompletableFuture<Integer> countConsumers() {
+        return channel().countConsumers(subscription.queue()).exceptionally(failure -> {
+            Refusal refusal = Errors.refusal(failure);
+            return switch (refusal.reason()) {
+                case ERROR_REASON_QUEUE_NOT_FOUND, ERROR_REASON_GROUP_NOT_FOUND -> 0;
+                default -> throw refusal;
+            };
+        });
+    }
+
+    @Override
+    public void ended(Refusal cause) {
+        connection.execute(consumer::disconnect);
+    }
+
+    @Override
+    public CompletableFuture<?> close() {
+        held.clear();
+        return session == null
+                ? afterAccepts()
+                : CompletableFuture.allOf(
+                        afterAccepts(),
+                        session.thenCompose(BrokerSession::close).exceptionally(neverOpened -> null));
+    }
+}

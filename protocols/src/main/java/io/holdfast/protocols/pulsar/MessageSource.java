@@ -1,0 +1,38 @@
+package io.holdfast.protocols.pulsar;
+
+import io.holdfast.v1.Start;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pulsar.common.api.proto.CommandAck;
+import org.apache.pulsar.common.api.proto.CommandRedeliverUnacknowledgedMessages;
+
+/**
+ * What supplies a {@link PulsarConsumer} with messages: a durable subscription, or a reader. On the event loop. A future can
+ * complete on any thread.
+ */
+interface MessageSource {
+    /** The topic exists by now. No method but {@link #close} is called until this has succeeded. */
+    CompletableFuture<?> start();
+
+    /** The client has room for so many further messages. */
+    void flow(int permits);
+
+    void acknowledge(CommandAck ack);
+
+    /** Completes when the acknowledgements so far are stored. */
+    CompletableFuture<?> synced();
+
+    /** A command without ids means all unacknowledged messages. */
+    void redeliver(CommandRedeliverUnacknowledgedMessages command);
+
+    /** Moves the position. The consumer is disconnected afterwards, and its client subscribes again. */
+    CompletableFuture<?> seek(Start to);
+
+    /** The offset before which all messages are acknowledged. */
+    CompletableFuture<Long> firstUnacknowledged();
+
+    /** Deletes the position. The consumer is closed afterwards. */
+    CompletableFuture<?> unsubscribe(boolean isForced);
+
+    /** Called once, also while {@link #start} runs or after it has failed. */
+    CompletableFuture<?> close();
+}

@@ -1,0 +1,232 @@
+package io.holdfast.protocols.pulsar;
+
+import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
+import com.google.protobuf.util.Timestamps;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.Headers;
+import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.LookupOffsetsRequest;
+import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.Record;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.TopicPartition;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import org.apache.pulsar.common.api.proto.BaseCommand;
+import org.apache.pulsar.common.api.proto.CommandGetLastMessageIdResponse;
+import org.apache.pulsar.common.api.proto.CommandMessage;
+import org.apache.pulsar.common.api.proto.CommandRedeliverUnacknowledgedMessages;
+import org.apache.pulsar.common.api.proto.CommandSeek;
+import org.apache.pulsar.common.api.proto.CommandSubscribe;
+import org.apache.pulsar.common.api.proto.MessageIdData;
+import org.apache.pulsar.common.api.proto.ServerError;
+import org.jspecify.annotations.Nullable;
+
+/** A consumer or reader of one partition. A message id has the topic's id as its ledger, and the offset as its entry. On the event loop. */
+final class PulsarConsumer {
+    private static final long NO_EPOCH = -1;
+
+    private final PulsarSession session;
+    private final Executor loop;
+    private final long id;
+    private final String name;
+    private final String subscription;
+    private final PulsarName topic;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private long topicId;
+
+    /** The client raises it when it asks for all messages again, and discards those that were on their way. */
+    private long epoch;
+
+    private @Nullable MessageSource source;
+    private Runnable onClose = () -> {};
+    private @Nullable CompletableFuture<?> closed;
+
+    PulsarConsumer(PulsarSession session, CommandSubscribe request) {
+        this.session = session;
+        loop = session.connection().loop();
+        id = request.getConsumerId();
+        name = request.hasConsumerName() ? request.getConsumerName() : "";
+        subscription = request.getSubscription();
+        topic = PulsarName.parse(request.getTopic());
+        epoch = request.hasConsumerEpoch() ? request.getConsumerEpoch() : NO_EPOCH;
+    }
+
+    PulsarSession session() {
+        return session;
+    }
+
+    long id() {
+        return id;
+    }
+
+    String name() {
+        return name;
+    }
+
+    String subscription() {
+        return subscription;
+    }
+
+    PulsarName topic() {
+        return topic;
+    }
+
+    TopicPartition partition() {
+        return TopicPartition.newBuilder()
+                .setTopic(topic.stored())
+                .setPartition(topic.partition())
+                .build();
+    }
+
+    long topicId() {
+        return topicId;
+    }
+
+    MessageSource source() {
+        return Objects.requireNonNull(source);
+    }
+
+    /** @param onClose also runs if the start fails */
+    void start(CommandSubscribe request, MessageSource source, Runnable onClose) {
+        this.source = source;
+        this.onClose = onClose;
+        session.gateway()
+                .topics
+                .open(session.context(), topic, request.isForceTopicCreation())
+                .thenAcceptAsync(view -> topicId = view.id(), loop)
+                .thenComposeAsync(ok -> isClosed() ? started : CompletableFuture.allOf(source.start()), loop)
+                .whenCompleteAsync(
+                        (ok, failure) -> {
+                            if (failure == null) {
+                                started.complete(null);
+                            } else {
+                                started.completeExceptionally(failure);
+                                close();
+                            }
+                        },
+                        loop);
+    }
+
+    CompletableFuture<Void> started() {
+        return started;
+    }
+
+    boolean isRunning() {
+        return started.isDone() && !isClosed();
+    }
+
+    boolean isClosed() {
+        return closed != null;
+    }
+
+    void deliver(long offset, Record record, int redeliveries) {
+        session.deliver(PulsarMessages.frame(messageCommand(offset, redeliveries), record));
+    }
+
+    BaseCommand messageCommand(long offset, int redeliveries) {
+        BaseCommand command = PulsarFrame.of(BaseCommand.Type.MESSAGE);
+        CommandMessage message = command.setMessage().setConsumerId(id).setRedeliveryCount(redeliveries);
+        identify(message.setMessageId(), offset);
+        if (epoch != NO_EPOCH) {
+            message.setConsumerEpoch(epoch);
+        }
+        return command;
+    }
+
+    private void identify(MessageIdData messageId, long offset) {
+        messageId.setLedgerId(topicId).setEntryId(offset).setPartition(topic.index());
+    }
+
+    void redeliver(CommandRedeliverUnacknowledgedMessages command) {
+        if (command.hasConsumerEpoch()) {
+            epoch = Math.max(epoch, command.getConsumerEpoch());
+        }
+        source().redeliver(command);
+    }
+
+    /** The client must learn of the disconnection before the seek's answer, or it would keep the messages of the old position. */
+    CompletableFuture<?> seek(CommandSeek request) {
+        if (!request.hasMessageId() && !request.hasMessagePublishTime()) {
+            throw PulsarError.notAllowed("seek to a message id or a time");
+        }
+        Start to = request.hasMessageId() ? startAt(request.getMessageId()) : startAt(request.getMessagePublishTime());
+        return source().seek(to).thenComposeAsync(ok -> disconnect(), loop);
+    }
+
+    /** The offset can be outside the log. In a seek, the first bit of {@code ack_set} is the index in a producer's batch. */
+    Start startAt(MessageIdData messageId) {
+        if (messageId.getLedgerId() > topicId) {
+            return Start.newBuilder().setLatest(true).build();
+        }
+        if (messageId.getLedgerId() < topicId || messageId.getEntryId() < 0) {
+            return Start.newBuilder().setEarliest(true).build();
+        }
+        BitSet unread = BitSet.valueOf(IntStream.range(0, messageId.getAckSetsCount())
+                .mapToLong(messageId::getAckSetAt)
+                .toArray());
+        return Start.newBuilder()
+                .setOffset(LongMath.saturatedAdd(messageId.getEntryId(), Math.max(0, unread.nextSetBit(0))))
+                .build();
+    }
+
+    private static Start startAt(long timeMs) {
+        return Start.newBuilder()
+                .setTime(
+                        Headers.timestamp(Longs.constrainToRange(timeMs, 0, Timestamps.toMillis(Timestamps.MAX_VALUE))))
+                .build();
+    }
+
+    CompletableFuture<BaseCommand> lastMessageId(long requestId) {
+        LookupOffsetsRequest lookup = LookupOffsetsRequest.newBuilder()
+                .addPartitions(partition())
+                .setAt(Start.newBuilder().setLatest(true))
+                .setFindLast(true)
+                .build();
+        return session.gateway()
+                .core
+                .operations()
+                .call(session.context(), LogServiceGrpc.getLookupOffsetsMethod(), lookup)
+                .thenCombine(source().firstUnacknowledged(), (found, first) -> {
+                    PartitionOffset end = found.getOffsets(0);
+                    if (end.hasError()) {
+                        throw Errors.refusal(end.getError());
+                    }
+                    BaseCommand answer = PulsarFrame.of(BaseCommand.Type.GET_LAST_MESSAGE_ID_RESPONSE);
+                    CommandGetLastMessageIdResponse ids =
+                            answer.setGetLastMessageIdResponse().setRequestId(requestId);
+                    identify(ids.setLastMessageId(), end.hasLastOffset() ? end.getLastOffset() : -1);
+                    identify(ids.setConsumerMarkDeletePosition(), first - 1);
+                    return answer;
+                });
+    }
+
+    CompletableFuture<?> unsubscribe(boolean isForced) {
+        return source().unsubscribe(isForced).thenComposeAsync(ok -> close(), loop);
+    }
+
+    /** Closes it, and then makes the client subscribe again. That request tells the client if its topic or its permission is gone. */
+    CompletableFuture<?> disconnect() {
+        if (!isRunning()) {
+            return close();
+        }
+        BaseCommand notice = PulsarFrame.of(BaseCommand.Type.CLOSE_CONSUMER);
+        notice.setCloseConsumer().setConsumerId(id).setRequestId(-1);
+        closed = close().thenRun(() -> session.send(notice));
+        return closed;
+    }
+
+    CompletableFuture<?> close() {
+        if (closed == null) {
+            onClose.run();
+            started.completeExceptionally(
+                    new PulsarError(ServerError.PersistenceError, "subscribe again: the consumer was closed"));
+            closed = source().close();
+        }
+        return closed;
+    }
+}
