@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.CancelCommand;
 import io.holdfast.internal.v1.CancelReply;
 import io.holdfast.internal.v1.PreparedDecision;
 import io.holdfast.v1.ErrorReason;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -63,8 +64,9 @@ public final class PreparedDecisions {
                         : replica.barrier().thenComposeAsync(ok -> attempt.get(), executor))
                 .handleAsync(
                         (isMine, failure) -> {
-                            PreparedDecision decision =
-                                    replica.ask(ScheduleTable.TYPE, table -> table.decision(number));
+                            PreparedDecision decision = replica.ask(
+                                            ScheduleTable.TYPE, table -> Optional.ofNullable(table.decision(number)))
+                                    .orElse(null);
                             if (decision == null || !decision.getMessageId().equals(messageId)) {
                                 if (failure != null) {
                                     throw new CompletionException(FutureFailures.of(failure));
@@ -92,7 +94,9 @@ public final class PreparedDecisions {
     }
 
     private CompletableFuture<Boolean> propose(long number, String messageId, Proposal proposal) {
-        ScheduledRecord row = replica.ask(ScheduleTable.TYPE, table -> table.get(SchedulePosition.prepared(number)));
+        ScheduledRecord row = replica.ask(
+                        ScheduleTable.TYPE, table -> Optional.ofNullable(table.get(SchedulePosition.prepared(number))))
+                .orElse(null);
         if (row == null) {
             return CompletableFuture.completedFuture(false);
         }
