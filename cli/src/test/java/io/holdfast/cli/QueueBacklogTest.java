@@ -125,6 +125,22 @@ class QueueBacklogTest {
     }
 
     @Test
+    void shouldAcceptOnlyDeliveredRecordsByOffset() {
+        create("offsets", "--lease 1h");
+        run(0, "a\nb\nc\n", "produce offsets");
+        assertThat(take("offsets")).hasSize(3);
+        run(0, "d\n", "produce offsets");
+
+        run(0, "", "queue ack offsets g 0@1");
+        assertThat(progress("offsets").leased()).isEqualTo(2);
+        assertThat(run(1, "", "queue ack offsets g 7@0")).contains("7@0", "partition");
+        run(0, "", "queue ack offsets g 0@99 --cumulative");
+
+        assertThat(progress("offsets").leased()).isZero();
+        assertThat(take("offsets")).containsExactly("d");
+    }
+
+    @Test
     void shouldShowTheLimitAppliedAfterAConfirmedWrite() {
         create("short", "--backlog-max 2");
 
