@@ -65,7 +65,7 @@ public final class ProtocolHost {
         Preconditions.checkState(loggedQueues == null, "the logged queues have already started");
         loggedQueues = started(
                 "logged queues",
-                new LoggedQueues(core.node(), core.queueGroups().local(), deleteQueue));
+                new LoggedQueues(core.node(), core.queueGroups().local(), core.api(), deleteQueue));
         return loggedQueues;
     }
 

@@ -27,6 +27,7 @@ import io.holdfast.node.message.QuorumQueues;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
+import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
@@ -63,6 +64,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     private final Timer timer;
     private final FeedCoordinators coordinators;
     private final LeaderCalls leaders;
+    private final BoundGroups boundGroups;
     private final List<RepeatedTask> rounds;
     private final Runnable watcher = this::endDeleted;
     private final AtomicLong feedNumbers = new AtomicLong();
@@ -81,13 +83,15 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     private record Wanted(Feed feed, long lastNanos) {}
 
     /** @param deleteQueue deletes the declared queue of a group, and never fails */
-    public LoggedQueues(NodeContext node, LocalQueues queues, Function<GroupRow, CompletableFuture<?>> deleteQueue) {
+    public LoggedQueues(
+            NodeContext node, LocalQueues queues, ApiCalls api, Function<GroupRow, CompletableFuture<?>> deleteQueue) {
         this.node = node;
         state = node.state();
         timer = Timer.of(node.timer(), node.executor());
         FeedFailureDetector gone = new FeedFailureDetector(state, timer::nanoTime);
         coordinators = new FeedCoordinators(node, queues, gone, this::rollCall, deleteQueue);
         leaders = new LeaderCalls(node, coordinators, queues);
+        boundGroups = new BoundGroups(state, api, this);
         queues.fenceSeeksWith(coordinators::fenced);
         node.api().addInternal(coordinators.service());
         checkedGroups = state.image().groups();
@@ -95,6 +99,12 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
         rounds = List.of(
                 new RepeatedTask(gone::sweep, gone::hasWork, SWEEP_MS, node.executor(), node.timer()),
                 new RepeatedTask(this::tick, TICK_MS, node.executor(), node.timer()));
+    }
+
+    /** Must complete before {@link #consume}, if the options have {@link PartitionTerms}. */
+    public CompletableFuture<?> prepare(RequestContext context, DeclaredQueue queue, ConsumerOptions options) {
+        PartitionTerms bound = options.bound();
+        return bound == null ? CompletableFuture.completedFuture(null) : boundGroups.prepare(context, queue, bound);
     }
 
     public CompletableFuture<QueueConsumer> consume(
@@ -126,6 +136,12 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
                     .setSortKey(bound.sortKey());
         }
         return terms.build();
+    }
+
+    /** Accepts delivered records, whoever holds them. */
+    public CompletableFuture<Void> accept(
+            RequestContext context, DeclaredQueue queue, int partition, List<Long> offsets, boolean isCumulative) {
+        return boundGroups.accept(context, queue, partition, offsets, isCumulative);
     }
 
     /** Takes one message, and sees each that was stored before the call. The count is that of the message's partition. */

@@ -10,7 +10,6 @@ import io.holdfast.node.message.ConsumerConnection;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
-import io.holdfast.node.message.PartitionTerms;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.queue.feed.LeasedMessage;
 import io.holdfast.node.request.OpenCall;
@@ -61,13 +60,9 @@ final class ChannelConsumers implements OpenCall {
     CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions asked, MessageReceiver receiver) {
         ConsumerOptions options = asked.effective(all.node.state().image().supports(FeatureLevel.FOURTH));
         RequestContext context = contexts.get();
-        PartitionTerms bound = options.bound();
-        CompletableFuture<SourceQueue> found = bound == null
-                ? find(context, queue)
-                : find(context, queue)
-                        .thenCompose(source -> all.groups
-                                .prepare(context, source.queue(), bound)
-                                .thenApply(ok -> source));
+        CompletableFuture<SourceQueue> found = find(context, queue)
+                .thenCompose(source ->
+                        all.logged.prepare(context, source.queue(), options).thenApply(ok -> source));
         return found.thenCompose(source -> {
             options.selector().checkLevel(all.node.state().image());
             ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
@@ -154,7 +149,7 @@ final class ChannelConsumers implements OpenCall {
     CompletableFuture<Void> accept(String queue, int partition, List<Long> offsets, boolean isCumulative) {
         RequestContext context = contexts.get();
         return queues.apply(queue)
-                .thenCompose(found -> all.groups.accept(context, found, partition, offsets, isCumulative));
+                .thenCompose(found -> all.logged.accept(context, found, partition, offsets, isCumulative));
     }
 
     CompletableFuture<Integer> countConsumers(String queue) {

@@ -29,7 +29,6 @@ public final class NodeConsumers implements AutoCloseable {
     final UserRates rates;
     final LoggedQueues logged;
     final TemporaryQueues temporary;
-    final BoundGroups groups;
 
     private final Set<ChannelConsumers> channels = ConcurrentHashMap.newKeySet();
     private final RepeatedTask timeouts;
@@ -42,7 +41,6 @@ public final class NodeConsumers implements AutoCloseable {
         this.rates = rates;
         this.logged = logged;
         this.temporary = temporary;
-        groups = new BoundGroups(node.state(), api, logged);
         timeouts = new RepeatedTask(
                 () -> channels.forEach(ChannelConsumers::releaseOverdue),
                 () -> !channels.isEmpty(),

@@ -1,4 +1,4 @@
-package io.holdfast.protocols.rabbitmq.channel;
+package io.holdfast.node.queue.feed;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.FieldMask;
@@ -9,7 +9,6 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.message.PartitionTerms;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.queue.QueueOperations;
-import io.holdfast.node.queue.feed.LoggedQueues;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
