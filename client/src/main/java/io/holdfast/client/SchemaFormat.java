@@ -5,5 +5,7 @@ public enum SchemaFormat {
     AVRO,
     PROTOBUF,
     /** JSON Schema. */
-    JSON
+    JSON,
+    /** A type of Pulsar, with its definition and properties. */
+    PULSAR
 }

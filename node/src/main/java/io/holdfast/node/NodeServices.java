@@ -34,6 +34,7 @@ import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.retention.Retention;
 import io.holdfast.node.schedule.ScheduleServices;
+import io.holdfast.node.schema.OwnedSchemas;
 import io.holdfast.node.schema.SchemaServices;
 import io.holdfast.node.scrub.ScrubServices;
 import io.holdfast.node.security.UserOperations;
@@ -92,7 +93,15 @@ final class NodeServices {
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
         node.metadata().setPrecondition(new RelayWait(node, router));
         steps.started("drains of the relay", new RelayDrains(node));
-        steps.started("admin", new AdminServices(node, log, groups.metadata, base.channels, base.disk));
+        steps.started(
+                "admin",
+                new AdminServices(
+                        node,
+                        log,
+                        groups.metadata,
+                        base.channels,
+                        base.disk,
+                        new OwnedSchemas(node, operations::call)::delete));
         RecoveryServices.add(
                 node,
                 base.identity.self(),

@@ -36,8 +36,9 @@ record SchemaRestore(HoldfastClient client, RestoreChoice choice, List<Source> m
         if (isLeftOut) {
             return new SchemaRestore(client, choice.without(SchemaTopic.NAME), List.of());
         }
-        boolean isChosenWhole =
-                saved.size() == 1 && choice.parts().contains(saved.get(0).topic());
+        boolean isChosenWhole = saved.size() == 1
+                && choice.parts().contains(saved.get(0).topic())
+                && choice.topics().keySet().stream().noneMatch(choice::isRenamed);
         boolean hasRoom = client.mirrors().list().stream()
                 .filter(one -> one.topic().name().equals(SchemaTopic.NAME))
                 .allMatch(one -> one.isReadOnly() && one.isFromBackup());
@@ -79,7 +80,7 @@ record SchemaRestore(HoldfastClient client, RestoreChoice choice, List<Source> m
         }
     }
 
-    private static SchemaCopy read(BackupFolder folder, TopicPart topic) throws IOException {
+    private SchemaCopy read(BackupFolder folder, TopicPart topic) throws IOException {
         SchemaCopy copy = new SchemaCopy();
         try (PartitionBatches batches =
                 new PartitionBatches(folder, List.of(new Source(topic)), 0, 0, Long.MAX_VALUE)) {
@@ -87,6 +88,7 @@ record SchemaRestore(HoldfastClient client, RestoreChoice choice, List<Source> m
                 copy.add(frame.batch());
             }
         }
+        copy.restore(choice.topics());
         return copy;
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.cli.copy;
 
+import com.google.common.collect.Sets;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.WriteOutcome;
@@ -7,6 +8,7 @@ import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaSettingsRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
+import io.holdfast.node.schema.TopicSubjects;
 import io.holdfast.v1.SchemaReference;
 import io.holdfast.v1.SchemaSettings;
 import java.util.ArrayList;
@@ -42,12 +44,16 @@ final class MissingSchemas {
      * Each row follows those that it needs. Throws SCHEMA_CONFLICT if an id would get a second meaning.
      *
      * @param mirrors see {@link SchemaCopy#follow}
+     * @param restored see {@link SchemaCopy#restore}
      */
-    static List<RegistryRecord> between(RegistryRows from, RegistryRows to, Set<String> mirrors) {
+    static List<RegistryRecord> between(RegistryRows from, RegistryRows to, Set<String> mirrors, Set<String> restored) {
         MissingSchemas missing = new MissingSchemas(from, to);
-        mirrors.forEach(topic -> missing.followed.addAll(List.of(topic + "-key", topic + "-value")));
+        mirrors.forEach(topic -> missing.followed.addAll(TopicSubjects.of(topic)));
         from.settings.values().forEach(missing::addSettings);
         from.schemas.values().forEach(missing::compare);
+        Sets.union(mirrors, restored)
+                .forEach(topic ->
+                        from.versions(TopicSubjects.owned(topic)).values().forEach(missing::addWithItsNumber));
         from.subjects.keySet().forEach(missing::findDivergence);
         from.subjects.values().forEach(versions -> versions.values().forEach(missing::addVersion));
         missing.followed.forEach(missing::addDeletions);
@@ -75,6 +81,20 @@ final class MissingSchemas {
         }
         if (present == null && !schema.hasDefinition()) { // records can still have the id of a deleted schema
             rows.add(RegistryRecord.newBuilder().setSchema(schema).build());
+        }
+    }
+
+    /** The copied records name this version by its number, so it cannot get another one. */
+    private void addWithItsNumber(SchemaVersionRow version) {
+        if (isTaken(version)) {
+            throw conflict("version " + version.getVersion() + " of subject '" + version.getSubject()
+                    + "' differs in the two registries: delete it permanently in the target");
+        }
+        if (from.schema(version.getId()).hasDefinition()
+                && seenVersions.add(version)
+                && !version.equals(to.version(version.getSubject(), version.getVersion()))) {
+            addSchema(from.schema(version.getId()));
+            rows.add(RegistryRecord.newBuilder().setVersion(version).build());
         }
     }
 

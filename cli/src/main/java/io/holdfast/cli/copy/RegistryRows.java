@@ -11,7 +11,9 @@ import io.holdfast.internal.v1.SchemaVersionRow;
 import io.holdfast.record.RecordBatch;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -75,6 +77,28 @@ final class RegistryRows {
             case ROW_NOT_SET ->
                 throw new IllegalArgumentException("use a newer holdfast command: it cannot read this schema registry");
         }
+    }
+
+    /** Moves the versions and settings of subjects, all at once. They replace those that had the new names. */
+    void rename(Map<String, String> newNames) {
+        List<RegistryRecord> moved = new ArrayList<>();
+        newNames.forEach((old, name) -> {
+            for (SchemaVersionRow version : versions(old).values()) {
+                moved.add(RegistryRecord.newBuilder()
+                        .setVersion(version.toBuilder().setSubject(name))
+                        .build());
+            }
+            SchemaSettingsRow own = settings.remove(old);
+            if (own != null) {
+                moved.add(RegistryRecord.newBuilder()
+                        .setSettings(own.toBuilder().setSubject(name))
+                        .build());
+            }
+            subjects.remove(old);
+        });
+        newNames.values().forEach(subjects::remove);
+        newNames.values().forEach(settings::remove);
+        moved.forEach(this::add);
     }
 
     /** By number, with the permanently deleted ones, whose id is 0. */

@@ -4,9 +4,12 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Topic;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
+import io.holdfast.node.schema.TopicSubjects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Merges the schemas of a backup or a cluster into the registry of one other cluster, which stays in use. For one thread. */
@@ -17,6 +20,7 @@ public final class SchemaCopy {
     private final RegistryRows from = new RegistryRows();
     private final RegistryRows to = new RegistryRows();
     private Set<String> followed = Set.of();
+    private Set<String> restored = Set.of();
     /** The changes of both sides at the last merge. */
     private long merged;
 
@@ -46,6 +50,14 @@ public final class SchemaCopy {
         from.add(batch);
     }
 
+    /** After the last batch: these topics take the subjects that they own with them, each to its new name. */
+    public void restore(Map<String, String> newNames) {
+        restored = Set.copyOf(newNames.values());
+        Map<String, String> subjects = new HashMap<>();
+        newNames.forEach((old, name) -> subjects.put(TopicSubjects.owned(old), TopicSubjects.owned(name)));
+        from.rename(subjects);
+    }
+
     /** The number of versions that the target lacks. Throws if an id has another meaning there. */
     public int check(HoldfastClient target) {
         return versions(missing(target));
@@ -73,7 +85,9 @@ public final class SchemaCopy {
             return List.of();
         }
         to.catchUp(target, RegistryEnd.of(target));
-        return merged == from.changes() + to.changes() ? List.of() : MissingSchemas.between(from, to, followed);
+        return merged == from.changes() + to.changes()
+                ? List.of()
+                : MissingSchemas.between(from, to, followed, restored);
     }
 
     private static int versions(List<RegistryRecord> rows) {

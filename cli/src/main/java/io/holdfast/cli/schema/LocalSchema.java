@@ -23,6 +23,7 @@ record LocalSchema(SchemaVersion version, ParsedSchema parsed, int characters) {
             case AVRO -> SchemaFormat.SCHEMA_FORMAT_AVRO;
             case PROTOBUF -> SchemaFormat.SCHEMA_FORMAT_PROTOBUF;
             case JSON -> SchemaFormat.SCHEMA_FORMAT_JSON;
+            case PULSAR -> SchemaFormat.SCHEMA_FORMAT_PULSAR;
         };
         int referenced =
                 resolved.references().values().stream().mapToInt(String::length).sum();

@@ -54,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** The operations of TopicService. The metadata group changes topics; this node answers questions from its copy. */
 public final class TopicOperations {
@@ -71,7 +72,11 @@ public final class TopicOperations {
     private final StateMemory memory;
     private final TopicUpdates updates;
 
-    TopicOperations(NodeContext node, Trims trims) {
+    /** Removes what other services keep for a topic. */
+    private final Function<String, CompletableFuture<?>> afterDeletion;
+
+    TopicOperations(NodeContext node, Trims trims, Function<String, CompletableFuture<?>> afterDeletion) {
+        this.afterDeletion = afterDeletion;
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
@@ -267,6 +272,11 @@ public final class TopicOperations {
         return metadata.submit(command, left).thenCompose(reply -> {
             check(reply, request.getName());
             return metadata.appliedEverywhere(reply.getIndex())
+                    .thenComposeAsync(
+                            ok -> request.getKeepForGroups() && state.image().topic(request.getName()) != null
+                                    ? CompletableFuture.allOf()
+                                    : CompletableFuture.allOf(afterDeletion.apply(request.getName())),
+                            executor)
                     .thenApply(ok -> DeleteTopicResponse.newBuilder()
                             .setHeader(headers.header())
                             .build());

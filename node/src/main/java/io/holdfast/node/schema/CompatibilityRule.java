@@ -25,6 +25,11 @@ record CompatibilityRule(boolean isBackward, boolean isForward, boolean isTransi
         };
     }
 
+    /** For a schema with which no data is written. */
+    CompatibilityRule forReader() {
+        return new CompatibilityRule(isBackward || isForward, false, isBackward && isTransitive);
+    }
+
     /** Compares with the versions that the level names, the newest first. Stops at the first one that is incompatible. */
     List<SchemaIncompatibility> problemsInSubject(SchemaScope scope, SchemaScope.Draft draft, String subject) {
         Stream<SchemaVersionRow> earlier = isTransitive

@@ -5,14 +5,12 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** The permissions of one request. A subject takes those of its topic: whoever may consume or publish there may read its schemas. */
 record SchemaAccess(AccessControl access, RequestContext context, String call) implements SchemaRights {
-    private static final Pattern SUFFIX = Pattern.compile("-(key|value)\\z");
 
     static Need need(Action action, String subject) {
-        return Need.topic(action, SUFFIX.matcher(subject).replaceFirst(""));
+        return Need.topic(action, TopicSubjects.topic(subject));
     }
 
     /** The node that has forwarded a request has checked it, and has written the audit line. */

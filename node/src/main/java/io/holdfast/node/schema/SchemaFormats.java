@@ -8,6 +8,7 @@ import io.holdfast.node.schema.format.SchemaLimits;
 import io.holdfast.node.schema.format.avro.AvroSchema;
 import io.holdfast.node.schema.format.json.JsonSchema;
 import io.holdfast.node.schema.format.protobuf.ProtobufSchema;
+import io.holdfast.node.schema.format.pulsar.PulsarSchema;
 import io.holdfast.v1.SchemaFormat;
 import java.util.Map;
 
@@ -33,6 +34,7 @@ public final class SchemaFormats {
             case SCHEMA_FORMAT_UNSPECIFIED, SCHEMA_FORMAT_AVRO -> AvroSchema.parse(plain, references);
             case SCHEMA_FORMAT_PROTOBUF -> ProtobufSchema.parse(plain, references);
             case SCHEMA_FORMAT_JSON -> JsonSchema.parse(plain, references);
+            case SCHEMA_FORMAT_PULSAR -> PulsarSchema.parse(plain);
             case UNRECOGNIZED -> throw new SchemaException("this version does not know the format of the schema");
         };
     }

@@ -91,7 +91,9 @@ final class SchemaMerge {
         if (old != null && old.getId() != row.getId()) {
             throw conflict(key.toString());
         }
-        if (old == null || (row.getDeleted() && !old.getDeleted())) {
+        boolean mayReplace =
+                row.getDeleted() || TopicSubjects.isOwned(row.getSubject()); // a restored topic gets its versions back
+        if (old == null || (mayReplace && row.getDeleted() != old.getDeleted())) {
             newVersions.put(key, row);
             records.add(RegistryRecords.of(row));
         }

@@ -69,7 +69,8 @@ final class SchemaQueries {
             scope.checkNew(draft);
         }
         SchemaCompatibility level = scope.table().effective(subject).getCompatibility();
-        CompatibilityRule rule = CompatibilityRule.of(level);
+        CompatibilityRule rule =
+                request.getAsReader() ? CompatibilityRule.of(level).forReader() : CompatibilityRule.of(level);
         return CheckSchemaResponse.newBuilder()
                 .setCompatibility(level)
                 .addAllIncompatibilities(

@@ -214,8 +214,13 @@ final class SchemaTable {
 
     /** What would apply to a subject with these settings of its own. */
     SchemaSettings effective(String subject, SchemaSettings own) {
-        return (subject.isEmpty() ? DEFAULTS : effective(""))
-                .toBuilder().mergeFrom(own).build();
+        SchemaSettings.Builder inherited = (subject.isEmpty() ? DEFAULTS : effective("")).toBuilder();
+        if (TopicSubjects.isOwned(subject)) {
+            inherited
+                    .setCompatibility(SchemaCompatibility.SCHEMA_COMPATIBILITY_FULL)
+                    .clearNormalize();
+        }
+        return inherited.mergeFrom(own).build();
     }
 
     private NavigableMap<VersionKey, SchemaVersionRow> withId(int id) {

@@ -4,7 +4,6 @@ import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway;
 import io.holdfast.node.gateway.JsonRoutes;
-import io.holdfast.v1.SchemaFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +25,7 @@ public final class RegistryGateway implements JsonGateway {
         this.gateway = gateway;
         describe("", Map::of);
         describe("contexts", () -> List.of("."));
-        describe("schemas/types", () -> SchemaJson.names(SchemaFormat.getDescriptor()));
+        describe("schemas/types", () -> List.of("AVRO", "PROTOBUF", "JSON"));
         describe("v1/metadata/version", () -> Map.of("version", gateway.version()));
         describe(
                 "v1/metadata/id",

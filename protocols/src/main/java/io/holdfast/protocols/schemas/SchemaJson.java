@@ -107,7 +107,7 @@ final class SchemaJson {
                 .getNumber();
     }
 
-    static List<String> names(EnumDescriptor type) {
+    private static List<String> names(EnumDescriptor type) {
         return constants(type).map(SchemaJson::name).toList();
     }
 
