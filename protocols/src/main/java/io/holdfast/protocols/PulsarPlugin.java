@@ -3,6 +3,7 @@ package io.holdfast.protocols;
 import io.holdfast.node.ProtocolHost;
 import io.holdfast.node.ProtocolPlugin;
 import io.holdfast.node.config.Setting;
+import io.holdfast.protocols.pulsar.PulsarAdminGateway;
 import io.holdfast.protocols.pulsar.PulsarGateway;
 import java.util.List;
 
@@ -15,6 +16,9 @@ public final class PulsarPlugin implements ProtocolPlugin {
 
     @Override
     public void start(ProtocolHost host) {
+        host.addGateway(
+                Setting.LISTEN_PULSAR_HTTP_PORT,
+                () -> new PulsarAdminGateway(host.core().gateway()));
         host.addGateway(
                 Setting.LISTEN_PULSAR_PORT, () -> new PulsarGateway(host.core().gateway(), host.broker()));
     }

@@ -7,8 +7,10 @@ import io.holdfast.node.request.LargeMessageLimiter;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.router.Router;
+import io.holdfast.v1.ConnectionServiceGrpc;
 import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.ListConsumersRequest;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicServiceGrpc;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +67,17 @@ public class GatewayContext {
                                 .setName(topic)
                                 .setConfig(config)
                                 .build());
+    }
+
+    /** Whether a group of the topic has a consumer at a node that answers. Also counts those that the caller may not see. */
+    public CompletableFuture<Boolean> hasConsumers(TopicView topic) {
+        ListConsumersRequest request = ListConsumersRequest.newBuilder()
+                .setTopic(topic.name())
+                .setPageSize(1)
+                .build();
+        return operations
+                .call(node.ownRequest(), ConnectionServiceGrpc.getListConsumersMethod(), request)
+                .thenApply(found -> found.getConsumersCount() > 0);
     }
 
     /** Publishes to subjects, and subscribes to them. */

@@ -18,6 +18,7 @@ public final class PulsarGateway implements CommandGateway {
     final BrokerSession.Opener broker;
     final GatewayMetrics metrics;
     final PulsarTopics topics;
+    final ReaderNames readers = new ReaderNames();
     final OpenConnections<PulsarSession> connections;
     final Set<ConnectionProducers.Claim> producerNames = ConcurrentHashMap.newKeySet();
 
@@ -37,6 +38,7 @@ public final class PulsarGateway implements CommandGateway {
     /** Adds the handlers of a client that has logged in. */
     void serve(PulsarSession session, CommandTable commands) {
         new Consumers(session).addTo(commands);
+        new PulsarSchemas(core).addTo(session, commands);
         new Lookups(session).addTo(commands);
     }
 

@@ -1,0 +1,59 @@
+package io.holdfast.protocols.pulsar;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Start;
+import io.holdfast.v1.TopicPartition;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pulsar.common.api.proto.ServerError;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of one node that are not durable. A seek makes the client subscribe again, so its target waits here. Any thread. */
+final class ReaderNames {
+    private static final int SEEKS_MAX = 10_000;
+    private static final Duration SEEK_LIFE = Duration.ofMinutes(5);
+
+    private final Set<HashCode> connected = ConcurrentHashMap.newKeySet();
+    private final Cache<HashCode, Start> seeks = CacheBuilder.newBuilder()
+            .maximumSize(SEEKS_MAX)
+            .expireAfterWrite(SEEK_LIFE)
+            .build();
+
+    /** Returns the key for the other methods. Each user has names of its own. */
+    HashCode claim(RequestContext context, TopicPartition partition, String subscription) {
+        HashCode key = Hashing.sha256()
+                .hashString(
+                        partition.getTopicId() + " " + partition.getPartition() + " " + context.principal() + "\n"
+                                + subscription,
+                        UTF_8);
+        if (!connected.add(key)) {
+            throw new PulsarError(
+                    ServerError.ConsumerBusy, "use another name: a subscription that is not durable has one consumer");
+        }
+        return key;
+    }
+
+    void release(HashCode key) {
+        connected.remove(key);
+    }
+
+    void rememberSeek(HashCode key, Start target) {
+        seeks.put(key, target);
+    }
+
+    @Nullable
+    Start seek(HashCode key) {
+        return seeks.getIfPresent(key);
+    }
+
+    void forgetSeek(HashCode key) {
+        seeks.invalidate(key);
+    }
+}
