@@ -288,6 +288,42 @@
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><version>${camel.version}</version></dependency>
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-engine</artifactId><version>${camel.version}</version></dependency>
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-languages</artifactId><version>${camel.version}</version></dependency>
+      <!--
+        Pulsar's client, for tests and fault injection. The shaded pulsar-client would replace classes of the gateway's pulsar-common.
+        Netty's native libraries are left out, because the nodes of a test would use them too.
+      -->
+      <dependency>
+        <groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><version>${pulsar.version}</version>
+        <exclusions>
+          <exclusion><groupId>org.apache.pulsar</groupId><artifactId>bouncy-castle-bc</artifactId></exclusion>
+          <exclusion><groupId>io.netty</groupId><artifactId>netty-resolver-dns-native-macos</artifactId></exclusion>
+          <exclusion><groupId>org.asynchttpclient</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.typesafe.netty</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.apache.avro</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.fasterxml.jackson.module</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.apache.commons</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>commons-codec</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.google.code.gson</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><version>${pulsar.version}</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><version>4.17.3</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><version>4.17.3</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty.incubator</groupId><artifactId>netty-incubator-transport-classes-io_uring</artifactId><version>0.0.26.Final</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><version>2.0.3</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
       <!-- RocketMQ's client, for tests and fault injection, and the few of its 100 libraries that it uses. -->
       <dependency>
         <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><version>${rocketmq.version}</version>

@@ -52,6 +52,19 @@
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
+        <!-- Pulsar's client, and the libraries that pulsar-common needs for it. -->
+        <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.netty.incubator</groupId><artifactId>netty-incubator-transport-classes-io_uring</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-parameter-names</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
         <!-- RocketMQ's client, and its libraries. -->
         <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><scope>test</scope></dependency>

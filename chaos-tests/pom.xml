@@ -16,6 +16,18 @@
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId></dependency>
     <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId></dependency>
+    <!-- Pulsar's client, and the libraries that pulsar-common needs for it. Optional, which keeps them out of the archive. -->
+    <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty.incubator</groupId><artifactId>netty-incubator-transport-classes-io_uring</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-parameter-names</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><optional>true</optional></dependency>
     <!-- RocketMQ's client. Optional, which keeps it out of the archive. Testcontainers brings its commons-lang3 and commons-codec. -->
     <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><optional>true</optional></dependency>
