@@ -102,10 +102,8 @@ final class Consumers {
             throw PulsarError.notAllowed(
                     "use at most " + NAME_CHARACTERS_MAX + " characters in the name of a consumer or subscription");
         }
-        if (!request.isDurable()) {
-            throw PulsarError.unsupported("readers");
-        }
-        MessageSource source = new DurableSource(consumer, request);
+        MessageSource source =
+                request.isDurable() ? new DurableSource(consumer, request) : new PulsarReader(consumer, request);
         session.connection().socket().takeMemory(CONSUMER_BYTES);
         session.gateway().metrics.consumers().inc();
         byId.put(id, consumer);

@@ -4,6 +4,7 @@ import io.holdfast.v1.Start;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.common.api.proto.CommandAck;
 import org.apache.pulsar.common.api.proto.CommandRedeliverUnacknowledgedMessages;
+import org.apache.pulsar.common.api.proto.MessageIdData;
 
 /**
  * What supplies a {@link PulsarConsumer} with messages: a durable subscription, or a reader. On the event loop. A future can
@@ -29,6 +30,9 @@ interface MessageSource {
 
     /** The offset before which all messages are acknowledged. */
     CompletableFuture<Long> firstUnacknowledged();
+
+    /** Changes an id that has an offset as its entry, if the client gets that message under another id. Any thread. */
+    default void showAsDelivered(MessageIdData id) {}
 
     /** Deletes the position. The consumer is closed afterwards. */
     CompletableFuture<?> unsubscribe(boolean isForced);

@@ -3,6 +3,7 @@ package io.holdfast.protocols.pulsar;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.v1.LogServiceGrpc;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.apache.pulsar.common.api.proto.BaseCommand;
+import org.apache.pulsar.common.api.proto.CommandCloseConsumer;
 import org.apache.pulsar.common.api.proto.CommandGetLastMessageIdResponse;
 import org.apache.pulsar.common.api.proto.CommandMessage;
 import org.apache.pulsar.common.api.proto.CommandRedeliverUnacknowledgedMessages;
@@ -99,6 +101,9 @@ final class PulsarConsumer {
                 .topics
                 .open(session.context(), topic, request.isForceTopicCreation())
                 .thenAcceptAsync(view -> topicId = view.id(), loop)
+                .thenCompose(ok -> new PulsarSchemas(session.gateway().core)
+                        .checkConsumer(
+                                session.context(), partition(), request.hasSchema() ? request.getSchema() : null))
                 .thenComposeAsync(ok -> isClosed() ? started : CompletableFuture.allOf(source.start()), loop)
                 .whenCompleteAsync(
                         (ok, failure) -> {
@@ -155,7 +160,14 @@ final class PulsarConsumer {
             throw PulsarError.notAllowed("seek to a message id or a time");
         }
         Start to = request.hasMessageId() ? startAt(request.getMessageId()) : startAt(request.getMessagePublishTime());
-        return source().seek(to).thenComposeAsync(ok -> disconnect(), loop);
+        CommandCloseConsumer notice = new CommandCloseConsumer();
+        GatewayContext core = session.gateway().core;
+        if (core.catalog().nodes().size()
+                > 1) { // a lookup could name another node, which does not know the position of a reader
+            String own = core.config().advertised().gateways().get(PulsarGateway.NAME);
+            notice.setAssignedBrokerServiceUrl("pulsar://" + own).setAssignedBrokerServiceUrlTls("pulsar+ssl://" + own);
+        }
+        return source().seek(to).thenComposeAsync(ok -> disconnect(notice), loop);
     }
 
     /** The offset can be outside the log. In a seek, the first bit of {@code ack_set} is the index in a producer's batch. */
@@ -200,6 +212,7 @@ final class PulsarConsumer {
                     CommandGetLastMessageIdResponse ids =
                             answer.setGetLastMessageIdResponse().setRequestId(requestId);
                     identify(ids.setLastMessageId(), end.hasLastOffset() ? end.getLastOffset() : -1);
+                    source().showAsDelivered(ids.getLastMessageId());
                     identify(ids.setConsumerMarkDeletePosition(), first - 1);
                     return answer;
                 });
@@ -211,11 +224,15 @@ final class PulsarConsumer {
 
     /** Closes it, and then makes the client subscribe again. That request tells the client if its topic or its permission is gone. */
     CompletableFuture<?> disconnect() {
+        return disconnect(new CommandCloseConsumer());
+    }
+
+    private CompletableFuture<?> disconnect(CommandCloseConsumer details) {
         if (!isRunning()) {
             return close();
         }
         BaseCommand notice = PulsarFrame.of(BaseCommand.Type.CLOSE_CONSUMER);
-        notice.setCloseConsumer().setConsumerId(id).setRequestId(-1);
+        notice.setCloseConsumer().copyFrom(details).setConsumerId(id).setRequestId(-1);
         closed = close().thenRun(() -> session.send(notice));
         return closed;
     }
