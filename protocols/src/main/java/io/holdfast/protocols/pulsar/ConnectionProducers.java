@@ -1,6 +1,7 @@
 package io.holdfast.protocols.pulsar;
 
 import io.holdfast.node.gateway.TopicView;
+import io.holdfast.v1.QueueOrder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -112,8 +113,10 @@ final class ConnectionProducers {
                     "use another name: the producer " + slot.claim.name + " is already connected to the topic");
         }
         int partition = slot.claim.topic.partition();
-        CompletableFuture<byte[]> schemaVersion = CompletableFuture.completedFuture(new byte[0]);
+        CompletableFuture<byte[]> schemaVersion = new PulsarSchemas(gateway.core)
+                .ofProducer(session.context(), topic.name(), request.hasSchema() ? request.getSchema() : null);
         return schemaVersion
+                .thenCompose(ok -> createInitialSubscription(slot.claim.topic, request))
                 .thenComposeAsync(
                         ok -> session.publisher().open(topic.name(), partition, slot.claim.name),
                         gateway.core.executor())
@@ -134,6 +137,13 @@ final class ConnectionProducers {
                             return answer;
                         },
                         session.connection().loop());
+    }
+
+    private CompletableFuture<Void> createInitialSubscription(PulsarName topic, CommandProducer request) {
+        String name = request.hasInitialSubscriptionName() ? request.getInitialSubscriptionName() : "";
+        return name.isEmpty()
+                ? CompletableFuture.allOf()
+                : PulsarSubscription.of(session, topic, name).createIfAbsent(QueueOrder.QUEUE_ORDER_UNORDERED, true);
     }
 
     private void checkOpen(Slot slot) {
