@@ -66,7 +66,7 @@ final class Settlements {
                             table -> operation(table, groupId, policy, start, range, transaction),
                             transaction == null && isPatient(policy, start))
                     .handle((result, failure) -> failure == null
-                            ? answers(start.getLeaseId(), range, policy, result)
+                            ? answers(start, range, policy, result)
                             : Collections.nCopies(count, Optional.of(FutureFailures.of(failure)))));
             first = end;
         }
@@ -76,13 +76,15 @@ final class Settlements {
     }
 
     private static List<Optional<Throwable>> answers(
-            long leaseId, OffsetRange range, QueuePolicy policy, QueueResult result) {
+            LeaseSettlement first, OffsetRange range, QueuePolicy policy, QueueResult result) {
+        long leaseId = first.getLeaseId();
         int count = (int) (range.getTo() - range.getFrom());
         if (result.getTransactionEnded()) {
             return Collections.nCopies(count, Optional.of(OpenTransactions.notOpen()));
         }
         List<Optional<Throwable>> answers = new ArrayList<>(Collections.nCopies(count, Optional.empty()));
-        List<OffsetRange> lost = result.getUnknownGroup() ? List.of(range) : result.getLostList();
+        List<OffsetRange> lost =
+                result.getUnknownGroup() && !first.getByOffset() ? List.of(range) : result.getLostList();
         fill(answers, range.getFrom(), lost, offset -> leaseLost(offset, leaseId));
         fill(answers, range.getFrom(), result.getUncertainList(), offset -> forgotten(offset, leaseId));
         fill(answers, range.getFrom(), result.getDoneList(), offset -> done(offset, leaseId));
