@@ -31,7 +31,13 @@ class ConnectionAccessIT extends HealthyCluster {
 
     @BeforeAll
     static void start() throws IOException {
-        shareSecured(1, List.of(RunningCluster.AMQP, RunningCluster.SCHEMA, "listen.rabbitmq-http-port=15672"));
+        shareSecured(
+                1,
+                List.of(
+                        RunningCluster.AMQP,
+                        RunningCluster.SCHEMA,
+                        RunningCluster.PULSAR_HTTP,
+                        "listen.rabbitmq-http-port=15672"));
         client.security().createUser("boss", PASSWORD, List.of("administrator"));
         client.security().createUser("watcher", PASSWORD, List.of());
         client.security().createUser("tenant", PASSWORD, List.of());
@@ -43,7 +49,7 @@ class ConnectionAccessIT extends HealthyCluster {
     private static HttpResponse<String> call(String user, String method, String path) throws Exception {
         String origin = path.startsWith("/api")
                 ? "https://" + HostAndPort.fromString(cluster.amqpAddress(1)).getHost() + ":15672"
-                : cluster.httpUrl(1);
+                : path.startsWith("/admin") ? "https://" + cluster.pulsarHttpAddress(1) : cluster.httpUrl(1);
         return HttpsClients.send(
                 HttpsClients.builder(HttpCaller.trusting(cluster).tls()).build(),
                 HttpRequest.newBuilder(URI.create(origin + path))
@@ -66,6 +72,23 @@ class ConnectionAccessIT extends HealthyCluster {
                 .contains("\"schema\"", "\"tenant\"");
         Reference.reachabilityFence(registry); // keeps its connection open
         RegistryCaller.secured(cluster, tls, "Bearer wrong").expectError("GET /subjects", "", 401);
+    }
+
+    @Test
+    void shouldApplyThePermissionsOfATopicToPulsarsAdminApiAndSchemas() throws Exception {
+        String topics = "/admin/v2/persistent/public/default";
+        String schema = "/v1/schemas:get?subject=pulsar:typed";
+        client.security()
+                .grant(List.of(
+                        new Permission("tenant", Permission.Action.CONSUME, Permission.ResourceType.TOPIC, "typed")));
+
+        assertThat(call("stranger", "GET", topics).statusCode()).isEqualTo(401);
+        assertThat(call("boss", "PUT", topics + "/typed").statusCode()).isEqualTo(204);
+        assertThat(call("tenant", "GET", topics).body()).contains("typed");
+        assertThat(call("watcher", "GET", topics).body()).doesNotContain("typed");
+        assertThat(call("tenant", "DELETE", topics + "/typed").statusCode()).isEqualTo(403);
+        assertThat(call("tenant", "GET", schema).statusCode()).isEqualTo(404);
+        assertThat(call("tenant", "GET", schema + "-value").statusCode()).isEqualTo(403);
     }
 
     @Test
