@@ -8,7 +8,7 @@ import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaSettingsRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
-import io.holdfast.node.schema.TopicSubjects;
+import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.SchemaReference;
 import io.holdfast.v1.SchemaSettings;
 import java.util.ArrayList;
@@ -48,12 +48,12 @@ final class MissingSchemas {
      */
     static List<RegistryRecord> between(RegistryRows from, RegistryRows to, Set<String> mirrors, Set<String> restored) {
         MissingSchemas missing = new MissingSchemas(from, to);
-        mirrors.forEach(topic -> missing.followed.addAll(TopicSubjects.of(topic)));
+        mirrors.forEach(topic -> missing.followed.addAll(SchemaSubjectNames.of(topic)));
         from.settings.values().forEach(missing::addSettings);
         from.schemas.values().forEach(missing::compare);
         Sets.union(mirrors, restored)
                 .forEach(topic ->
-                        from.versions(TopicSubjects.owned(topic)).values().forEach(missing::addWithItsNumber));
+                        from.versions(SchemaSubjectNames.owned(topic)).values().forEach(missing::addWithItsNumber));
         from.subjects.keySet().forEach(missing::findDivergence);
         from.subjects.values().forEach(versions -> versions.values().forEach(missing::addVersion));
         missing.followed.forEach(missing::addDeletions);

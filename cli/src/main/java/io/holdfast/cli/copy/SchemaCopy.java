@@ -4,7 +4,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Topic;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
-import io.holdfast.node.schema.TopicSubjects;
+import io.holdfast.record.SchemaSubjectNames;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +54,7 @@ public final class SchemaCopy {
     public void restore(Map<String, String> newNames) {
         restored = Set.copyOf(newNames.values());
         Map<String, String> subjects = new HashMap<>();
-        newNames.forEach((old, name) -> subjects.put(TopicSubjects.owned(old), TopicSubjects.owned(name)));
+        newNames.forEach((old, name) -> subjects.put(SchemaSubjectNames.owned(old), SchemaSubjectNames.owned(name)));
         from.rename(subjects);
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.DeleteSchemasRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.SchemaServiceGrpc;
@@ -24,7 +25,7 @@ public record OwnedSchemas(NodeContext node, ApiCalls api) {
         if (!SchemaTopic.isRegistry(node.state().image().topic(SchemaTopic.NAME))) {
             return CompletableFuture.completedFuture(null);
         }
-        String subject = TopicSubjects.owned(topic);
+        String subject = SchemaSubjectNames.owned(topic);
         return CompletableFuture.allOf(api.call(
                         node.ownRequest().withDeadline(PATIENCE),
                         SchemaServiceGrpc.getDeleteSchemasMethod(),

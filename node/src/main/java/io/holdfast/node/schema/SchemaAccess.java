@@ -3,6 +3,7 @@ package io.holdfast.node.schema;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.Action;
 import java.util.List;
 
@@ -10,7 +11,7 @@ import java.util.List;
 record SchemaAccess(AccessControl access, RequestContext context, String call) implements SchemaRights {
 
     static Need need(Action action, String subject) {
-        return Need.topic(action, TopicSubjects.topic(subject));
+        return Need.topic(action, SchemaSubjectNames.topic(subject));
     }
 
     /** The node that has forwarded a request has checked it, and has written the audit line. */

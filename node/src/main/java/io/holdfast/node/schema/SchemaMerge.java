@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
+import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.MergeSchemasRequest;
 import io.holdfast.v1.MergeSchemasResponse;
 import io.holdfast.v1.SchemaReference;
@@ -91,8 +92,8 @@ final class SchemaMerge {
         if (old != null && old.getId() != row.getId()) {
             throw conflict(key.toString());
         }
-        boolean mayReplace =
-                row.getDeleted() || TopicSubjects.isOwned(row.getSubject()); // a restored topic gets its versions back
+        boolean mayReplace = row.getDeleted()
+                || SchemaSubjectNames.isOwned(row.getSubject()); // a restored topic gets its versions back
         if (old == null || (mayReplace && row.getDeleted() != old.getDeleted())) {
             newVersions.put(key, row);
             records.add(RegistryRecords.of(row));

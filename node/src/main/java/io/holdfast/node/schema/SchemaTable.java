@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
+import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.SchemaCompatibility;
 import io.holdfast.v1.SchemaMode;
 import io.holdfast.v1.SchemaSettings;
@@ -215,7 +216,7 @@ final class SchemaTable {
     /** What would apply to a subject with these settings of its own. */
     SchemaSettings effective(String subject, SchemaSettings own) {
         SchemaSettings.Builder inherited = (subject.isEmpty() ? DEFAULTS : effective("")).toBuilder();
-        if (TopicSubjects.isOwned(subject)) {
+        if (SchemaSubjectNames.isOwned(subject)) {
             inherited
                     .setCompatibility(SchemaCompatibility.SCHEMA_COMPATIBILITY_FULL)
                     .clearNormalize();

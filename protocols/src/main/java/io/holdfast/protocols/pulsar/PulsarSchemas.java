@@ -6,7 +6,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.schema.TopicSubjects;
+import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CheckSchemaRequest;
 import io.holdfast.v1.ErrorReason;
@@ -105,7 +105,7 @@ record PulsarSchemas(GatewayContext gateway) {
             return CompletableFuture.completedFuture(new byte[0]);
         }
         LookUpSchemaRequest lookup = LookUpSchemaRequest.newBuilder()
-                .setSubject(TopicSubjects.owned(topic))
+                .setSubject(SchemaSubjectNames.owned(topic))
                 .setDefinition(definition)
                 .setNormalize(true)
                 .build();
@@ -131,7 +131,7 @@ record PulsarSchemas(GatewayContext gateway) {
 
     private CompletableFuture<Void> checkReads(RequestContext context, String topic, SchemaDefinition definition) {
         CheckSchemaRequest check = CheckSchemaRequest.newBuilder()
-                .setSubject(TopicSubjects.owned(topic))
+                .setSubject(SchemaSubjectNames.owned(topic))
                 .setDefinition(definition)
                 .setAsReader(true)
                 .build();
@@ -164,7 +164,7 @@ record PulsarSchemas(GatewayContext gateway) {
     private CompletableFuture<SchemaVersion> register(
             RequestContext context, String topic, SchemaDefinition definition) {
         RegisterSchemaRequest request = RegisterSchemaRequest.newBuilder()
-                .setSubject(TopicSubjects.owned(topic))
+                .setSubject(SchemaSubjectNames.owned(topic))
                 .setDefinition(definition)
                 .build();
         return gateway.operations()
@@ -175,7 +175,7 @@ record PulsarSchemas(GatewayContext gateway) {
     /** @param number 0 for the latest version */
     private CompletableFuture<Optional<SchemaVersion>> find(RequestContext context, String topic, int number) {
         GetSchemaRequest request = GetSchemaRequest.newBuilder()
-                .setSubject(TopicSubjects.owned(topic))
+                .setSubject(SchemaSubjectNames.owned(topic))
                 .setVersion(number)
                 .setIncludeDeleted(number != 0)
                 .build();

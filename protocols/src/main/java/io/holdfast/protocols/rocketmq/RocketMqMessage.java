@@ -52,12 +52,7 @@ record RocketMqMessage(int flag, long bornMs, int reconsumeTimes, Map<String, St
                 case RECONSUME_TIMES -> reconsumeTimes = Objects.requireNonNullElse(Ints.tryParse(value), 0);
                 case HeaderNames.MESSAGE_ID -> properties.put(ID, value);
                 case HeaderNames.DELIVER_AT_MS, HeaderNames.PREPARED_BY, HeaderNames.PREPARED_AT_MS -> {}
-                default ->
-                    properties.put(
-                            name.startsWith(HeaderNames.ESCAPE_PREFIX)
-                                    ? name.substring(HeaderNames.ESCAPE_PREFIX.length())
-                                    : name,
-                            value);
+                default -> properties.put(RecordAttributes.name(header), value);
             }
         }
         if (!record.getMessageId().isEmpty()) {
