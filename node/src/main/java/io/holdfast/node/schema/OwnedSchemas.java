@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the {@link TopicSubjects#owned} subject of a deleted topic, softly, so that no number of a version gets a second meaning. */
+/** Deletes the {@link SchemaSubjectNames#owned} subject of a deleted topic, softly, so that no number of a version gets a second meaning. */
 public record OwnedSchemas(NodeContext node, ApiCalls api) {
     private static final Logger LOG = LoggerFactory.getLogger(OwnedSchemas.class);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
