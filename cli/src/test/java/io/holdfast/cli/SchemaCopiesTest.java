@@ -17,6 +17,8 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SchemaCompatibility;
+import io.holdfast.client.SchemaDefinition;
+import io.holdfast.client.SchemaFormat;
 import io.holdfast.client.SchemaMode;
 import io.holdfast.client.SchemaSettings;
 import io.holdfast.client.Topic;
@@ -136,6 +138,29 @@ class SchemaCopiesTest {
         main.client.topics().create("orders", 1, 1);
         assertThat(main.register("a")).isEqualTo(1);
         main.send("orders");
+    }
+
+    @Test
+    void shouldKeepTheVersionsOfPulsarWithTheirTopic() throws InterruptedException {
+        main.client.schemas().register("pulsar:orders", pulsar("STRING"));
+        main.client.schemas().register("pulsar:taken", pulsar("INT32"));
+        main.run(0, "backup create " + folder);
+        standby.catchUp(main, "orders");
+        assertThat(standby.versions("pulsar:orders")).containsExactly("1=2");
+
+        main.client.topics().delete("orders");
+        main.run(0, "backup restore --topic orders=copy " + folder);
+        assertThat(main.versions("pulsar:orders")).containsExactly("1=2 deleted");
+        assertThat(main.versions("pulsar:copy")).containsExactly("1=2");
+
+        main.run(0, "backup restore --topic orders " + folder);
+        assertThat(main.versions("pulsar:orders")).containsExactly("1=2");
+        assertThat(main.run(3, "backup restore --topic orders=taken " + folder))
+                .contains("version 1 of subject 'pulsar:taken' differs");
+    }
+
+    private static SchemaDefinition pulsar(String type) {
+        return new SchemaDefinition(SchemaFormat.PULSAR, "{\"type\":\"" + type + "\"}", List.of());
     }
 
     @Test
