@@ -2,6 +2,7 @@ package io.holdfast.node.message;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,10 @@ public record ConsumerOptions(
     /** The same consumer in one partition. It needs feature level 4. */
     public ConsumerOptions in(PartitionTerms terms) {
         return new ConsumerOptions(name, isExclusive, priority, credits, selector, isDominant, terms);
+    }
+
+    public OptionalInt partition() {
+        return bound == null ? OptionalInt.empty() : OptionalInt.of(bound.partition());
     }
 
     /** A consumer that asks to be both dominant and exclusive is exclusive only while some nodes know no dominance. */

@@ -24,16 +24,16 @@ public interface HeldMessage {
         return HeldRecords.Place.NONE;
     }
 
+    /** In its partition, if its queue is logged. */
+    default long offset() {
+        return place().offset();
+    }
+
     /** How often the queue has given it out, this time included. */
     int deliveryCount();
 
     /** How often it has failed in a logged queue. The end of a node is no failure, and that of a consumer only in a declared queue. */
     default int failureCount() {
-        return 0;
-    }
-
-    /** When its record was appended; 0 if it is only in memory, or the leader is too old to say so. */
-    default long appendMs() {
         return 0;
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.protocols.pulsar;
 
 import com.google.common.math.IntMath;
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.message.BrokerChannel;
@@ -118,11 +119,17 @@ final class DurableSource implements MessageSource, MessageReceiver {
             message.settle(Verdict.UNSEEN);
             return;
         }
-        long offset = message.place().offset();
+        long offset = message.offset();
         settle(offset, earlier -> earlier.settle(Verdict.RELEASE)); // its lease has ended
+        ByteString frame =
+                PulsarMessages.frame(consumer.messageCommand(offset, message.failureCount()), message.takeRecord());
+        if (frame.size() > PulsarFrame.FRAME_BYTES_MAX) { // the client would close its connection, again and again
+            message.reject("it is too large for Pulsar's clients");
+            return;
+        }
         credit.spend();
         held.put(offset, message);
-        consumer.deliver(offset, message.takeRecord(), message.failureCount());
+        consumer.session().deliver(frame);
         message.passedOn();
     }
 

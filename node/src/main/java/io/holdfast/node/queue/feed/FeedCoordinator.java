@@ -248,7 +248,6 @@ final class FeedCoordinator {
                     .setLeaseId(leased.leaseId())
                     .setDelivered(leased.delivered())
                     .setFailed(leased.failed())
-                    .setAppendMs(leased.appendMs())
                     .setRecord(RecordConversion.toApi(leased.record())));
         }
         if (isExclusive() && feedState != active) {

@@ -36,7 +36,6 @@ public final class LeasedMessage implements HeldMessage {
 
     private final int delivered;
     private final int failed;
-    private final long appendMs;
     private final long timestampMs;
     private final long returnsBefore;
     private final QueueName queue;
@@ -72,7 +71,6 @@ public final class LeasedMessage implements HeldMessage {
         returnsBefore = leaderClient.returnsBeforeTake;
         delivered = taken.getDelivered();
         failed = taken.getFailed();
-        appendMs = taken.getAppendMs();
         record = taken.getRecord();
         heapBytes = heapBytes(record);
         timestampMs = Headers.millis(record.getEventTime());
@@ -183,11 +181,6 @@ public final class LeasedMessage implements HeldMessage {
     @Override
     public int failureCount() {
         return failed;
-    }
-
-    @Override
-    public long appendMs() {
-        return appendMs;
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.MessageReceiver;
-import io.holdfast.node.message.PartitionTerms;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
@@ -51,10 +50,7 @@ final class ChannelConsumer implements MessageReceiver, QueueConsumer {
                 .setExclusive(options.isExclusive() || options.isDominant())
                 .setAutoAck(options.credits().isEmpty())
                 .setPrefetch(prefetch == Credit.UNLIMITED ? 0 : prefetch);
-        PartitionTerms bound = options.bound();
-        if (bound != null) {
-            identity.setPartition(bound.partition());
-        }
+        options.partition().ifPresent(identity::setPartition);
         Consumer<ConsumerStatus.Builder> state = status -> status.setStandby(isStandby)
                 .setOutOfCredit(options.credits().stream().anyMatch(Credit::isUsedUp));
         inQueue.thenRun(() -> cancelled.thenRun(

@@ -122,11 +122,6 @@ final class HeldMessages {
         }
 
         @Override
-        public long appendMs() {
-            return inQueue.appendMs();
-        }
-
-        @Override
         public long timestampMs() {
             return inQueue.timestampMs();
         }

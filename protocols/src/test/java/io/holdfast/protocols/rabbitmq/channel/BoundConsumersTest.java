@@ -151,7 +151,6 @@ class BoundConsumersTest {
 
         HeldMessage left = after.join(1, QUEUE_ORDER_UNORDERED, "").messages.take();
         assertThat(left.place().offset()).isEqualTo(3);
-        assertThat(left.appendMs()).isPositive();
         left.settle(Verdict.RELEASE);
         assertThat(after.messages.take().failureCount()).isEqualTo(1);
     }

@@ -1,0 +1,341 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.await;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.ConsumerBuilder;
+import org.apache.pulsar.client.api.DeadLetterPolicy;
+import org.apache.pulsar.client.api.KeySharedPolicy;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.MessageIdAdv;
+import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.Range;
+import org.apache.pulsar.client.api.Schema;
+import org.apache.pulsar.client.api.SubscriptionInitialPosition;
+import org.apache.pulsar.client.api.SubscriptionType;
+import org.apache.pulsar.client.impl.ConsumerImpl;
+import org.apache.pulsar.client.impl.MessageIdImpl;
+import org.apache.pulsar.common.api.proto.CommandAck;
+import org.apache.pulsar.common.protocol.Commands;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+/** Subscriptions, as Pulsar's Java client and an operator see them. Each test has its own topic. */
+@Tag("smoke")
+class PulsarSubscriptionsIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final String GROUP = "work";
+    private static EmbeddedCluster cluster;
+    private static HoldfastClient client;
+    private static PulsarClient pulsar;
+    private String topic = "";
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = EmbeddedCluster.startWith(1, List.of(RunningCluster.PULSAR));
+        client = cluster.connect();
+        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
+        pulsar = connect();
+    }
+
+    private static PulsarClient connect() throws PulsarClientException {
+        return PulsarClient.builder()
+                .serviceUrl("pulsar://" + cluster.pulsarAddress(1))
+                .build();
+    }
+
+    @BeforeEach
+    void name(TestInfo test) {
+        topic = test.getTestMethod().orElseThrow().getName();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        pulsar.close();
+        client.close();
+        cluster.passed();
+        cluster.close();
+    }
+
+    @Test
+    void shouldResumeAfterTheAcknowledgedMessagesWithAnotherType() throws Exception {
+        send("before");
+        Consumer<String> first = consumer(SubscriptionType.Exclusive).subscribe();
+        for (SubscriptionType type : SubscriptionType.values()) {
+            assertThatThrownBy(consumer(type)::subscribe)
+                    .isInstanceOf(PulsarClientException.ConsumerBusyException.class);
+        }
+        send("a", "b", "c", "d", "e");
+        first.acknowledgeCumulative(expect(first, "a", "b"));
+        first.acknowledge(expect(first, "c", "d"));
+        first.redeliverUnacknowledgedMessages();
+        assertThat(expect(first, "c", "e").getRedeliveryCount()).isZero();
+        first.close();
+
+        assertThat(expect(consumer(SubscriptionType.Shared).subscribe(), "c", "e")
+                        .getRedeliveryCount())
+                .isZero();
+    }
+
+    @Test
+    void shouldAcknowledgeWhatAnEarlierConsumerHasReceived() throws Exception {
+        Consumer<String> first = consumer(SubscriptionType.Exclusive).subscribe();
+        send("a", "b", "c");
+        MessageId id = expect(first, "a", "b").getMessageId();
+        first.close();
+
+        Consumer<String> second =
+                consumer(SubscriptionType.Exclusive).receiverQueueSize(0).subscribe();
+        second.acknowledgeCumulative(id);
+        second.close();
+
+        expect(consumer(SubscriptionType.Exclusive).subscribe(), "c");
+    }
+
+    @Test
+    void shouldCountNegativeAcknowledgementsUntilTheDeadLetter() throws Exception {
+        Consumer<String> consumer = consumer(SubscriptionType.Shared)
+                .negativeAckRedeliveryDelay(1, MILLISECONDS)
+                .deadLetterPolicy(DeadLetterPolicy.builder()
+                        .maxRedeliverCount(1)
+                        .deadLetterTopic("dead")
+                        .initialSubscriptionName(GROUP)
+                        .build())
+                .subscribe();
+        send("poison");
+
+        for (int count = 0; count < 2; count++) {
+            Message<String> message = expect(consumer, "poison");
+            assertThat(message.getRedeliveryCount()).isEqualTo(count);
+            consumer.negativeAcknowledge(message);
+        }
+
+        awaitExplanation(0, "is settled");
+        topic = "dead";
+        expect(consumer(SubscriptionType.Shared).subscribe(), "poison");
+    }
+
+    @Test
+    void shouldDeliverFromTheRetryTopic() throws Exception {
+        Consumer<String> consumer =
+                consumer(SubscriptionType.Shared).enableRetry(true).subscribe();
+        send("a");
+
+        consumer.reconsumeLater(expect(consumer, "a"), 50, MILLISECONDS);
+
+        assertThat(expect(consumer, "a").getTopicName()).endsWith(topic + "-work-RETRY");
+    }
+
+    @Test
+    void shouldKeepAMessageThatTheClientDiscardsAsADeadLetter() throws Exception {
+        try (PulsarClient own = connect()) {
+            ConsumerImpl<String> consumer = (ConsumerImpl<String>) own.newConsumer(Schema.STRING)
+                    .topic(topic)
+                    .subscriptionName(GROUP)
+                    .subscribe();
+            send("a");
+            MessageIdAdv id = (MessageIdAdv) expect(consumer, "a").getMessageId();
+            long consumerId = 0; // the first of its client
+
+            consumer.getClientCnx()
+                    .ctx()
+                    .writeAndFlush(Commands.newAck(
+                            consumerId,
+                            id.getLedgerId(),
+                            id.getEntryId(),
+                            null,
+                            CommandAck.AckType.Individual,
+                            CommandAck.ValidationError.ChecksumMismatch,
+                            Map.of(),
+                            -1))
+                    .get();
+
+            awaitDeadLetter();
+        }
+    }
+
+    @Test
+    void shouldPassOverARecordThatNoClientCanReceive() throws Exception {
+        client.topics()
+                .create(
+                        topic,
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .maxMessageBytes(8 << 20)
+                                .build());
+        Consumer<String> consumer =
+                consumer(SubscriptionType.Exclusive).receiverQueueSize(1).subscribe();
+        try (io.holdfast.client.Producer own = client.newProducer()) {
+            own.send(ProducerRecord.of(topic, new byte[1], new byte[6 << 20])).join();
+        }
+        send("a");
+
+        expect(consumer, "a");
+        awaitDeadLetter();
+    }
+
+    @Test
+    void shouldSeekByIdAndTime() throws Exception {
+        List<MessageId> ids = send("a", "b", "c");
+        Consumer<String> consumer =
+                consumer(SubscriptionType.Exclusive).startMessageIdInclusive().subscribe();
+        assertThat(consumer.getLastMessageIds().get(0).compareTo(ids.get(2))).isZero();
+
+        consumer.seek(ids.get(1));
+        consumer.acknowledgeCumulative(expect(consumer, "b", "c"));
+        consumer.seek(1);
+        expect(consumer, "a");
+        consumer.seek(MessageId.earliest);
+        expect(consumer, "a");
+        consumer.seek(new MessageIdImpl(((MessageIdAdv) ids.get(0)).getLedgerId(), 1_000, -1));
+        send("d");
+        expect(consumer, "d");
+    }
+
+    @Test
+    void shouldUnsubscribeFromAllPartitionsUnlessOthersConsume() throws Exception {
+        client.topics().create(topic, 3, 1);
+        Consumer<String> consumer = consumer(SubscriptionType.Shared).subscribe();
+        Consumer<String> other = consumer(SubscriptionType.Shared).subscribe();
+        assertThatThrownBy(other::unsubscribe).hasMessageContaining("other consumers");
+        other.close();
+
+        consumer.unsubscribe();
+
+        assertThat(client.queueGroups().list(topic)).isEmpty();
+    }
+
+    @Test
+    void shouldExplainWhyNeitherFailoverConsumerGetsAMessage() throws Exception {
+        Consumer<String> active = consumer(SubscriptionType.Failover)
+                .consumerName("busy")
+                .receiverQueueSize(1)
+                .subscribe();
+        Consumer<String> standby =
+                consumer(SubscriptionType.Failover).consumerName("spare").subscribe();
+        send("a", "b");
+
+        awaitExplanation(0, "Consumer 'busy' has it, on the PULSAR connection");
+        awaitExplanation(1, "'busy' at \\S+ has no credit .* holds 1 .*'spare' at \\S+ is on standby");
+        active.close();
+        expect(standby, "a", "b");
+    }
+
+    @Test
+    void shouldMoveAKeyOnlyAfterItsMessagesAreAcknowledged() throws Exception {
+        String[] keys = IntStream.range(0, 30).mapToObj(Integer::toString).toArray(String[]::new);
+        Consumer<String> first = consumer(SubscriptionType.Key_Shared).subscribe();
+        List<MessageId> ids = send(keys);
+        expect(first, keys);
+        Consumer<String> second = consumer(SubscriptionType.Key_Shared).subscribe();
+        send(keys);
+
+        int moved = IntStream.range(0, keys.length)
+                .filter(key -> explain(keys.length + key)
+                        .contains("record " + key + ", which has the same key, is not settled"))
+                .max()
+                .orElseThrow();
+        first.acknowledge(ids.get(moved));
+
+        expect(second, keys[moved]);
+    }
+
+    @Test
+    void shouldRefuseOnlyTheConsumerThatAsksForTooMuch() throws Exception {
+        assertThatThrownBy(consumer(SubscriptionType.Key_Shared)
+                        .keySharedPolicy(KeySharedPolicy.stickyHashRange().ranges(Range.of(0, 9)))::subscribe)
+                .hasMessageContaining("chosen hash ranges");
+        assertThatThrownBy(consumer(SubscriptionType.Shared).subscriptionName("x".repeat(1_001))::subscribe)
+                .hasMessageContaining("1000 characters");
+
+        send("a");
+        expect(
+                consumer(SubscriptionType.Shared)
+                        .subscriptionName("订单::a/b ".repeat(50))
+                        .subscriptionInitialPosition(SubscriptionInitialPosition.Earliest)
+                        .subscribe(),
+                "a");
+    }
+
+    private ConsumerBuilder<String> consumer(SubscriptionType type) {
+        return pulsar.newConsumer(Schema.STRING)
+                .topic(topic)
+                .subscriptionName(GROUP)
+                .subscriptionType(type)
+                .isAckReceiptEnabled(true)
+                .acknowledgmentGroupTime(0, MILLISECONDS);
+    }
+
+    /** Each value is also the key. */
+    private List<MessageId> send(String... values) throws PulsarClientException {
+        try (Producer<String> producer = pulsar.newProducer(Schema.STRING)
+                .topic(topic)
+                .enableBatching(false)
+                .create()) {
+            List<CompletableFuture<MessageId>> sent = Stream.of(values)
+                    .map(value -> producer.newMessage().key(value).value(value).sendAsync())
+                    .toList();
+            return sent.stream().map(CompletableFuture::join).toList();
+        }
+    }
+
+    /** Returns the last message. */
+    private static Message<String> expect(Consumer<String> consumer, String... values) throws PulsarClientException {
+        List<Message<String>> received = new ArrayList<>();
+        for (String value : values) {
+            Message<String> message = consumer.receive((int) PATIENCE.toMillis(), MILLISECONDS);
+            assertThat(message).as(value).extracting(Message::getValue).isEqualTo(value);
+            received.add(message);
+        }
+        return received.get(values.length - 1);
+    }
+
+    private void awaitDeadLetter() throws Exception {
+        await(
+                "a dead letter",
+                PATIENCE,
+                () -> client.queueGroups()
+                                .describe(topic, GROUP)
+                                .partitions()
+                                .get(0)
+                                .dead()
+                        == 1);
+    }
+
+    private String explain(long offset) {
+        return String.join(
+                " ",
+                client.queueGroups()
+                        .explain(TopicPartition.of(topic, 0), offset, GROUP)
+                        .explanation());
+    }
+
+    private void awaitExplanation(long offset, String pattern) throws Exception {
+        await(
+                pattern,
+                PATIENCE,
+                () -> Pattern.compile(pattern).matcher(explain(offset)).find());
+    }
+}
