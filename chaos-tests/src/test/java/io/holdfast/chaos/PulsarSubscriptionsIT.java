@@ -5,10 +5,13 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.chaos.workload.PulsarCommand;
+import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
+import java.io.EOFException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pulsar.client.api.BatcherBuilder;
+import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerBuilder;
 import org.apache.pulsar.client.api.DeadLetterPolicy;
@@ -33,6 +38,7 @@ import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.impl.ConsumerImpl;
 import org.apache.pulsar.client.impl.MessageIdImpl;
+import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.CommandAck;
 import org.apache.pulsar.common.protocol.Commands;
 import org.junit.jupiter.api.AfterAll;
@@ -42,7 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Subscriptions, as Pulsar's Java client and an operator see them. Each test has its own topic. */
+/** Producers and subscriptions, as Pulsar's Java client and an operator see them. Each test has its own topic. */
 @Tag("smoke")
 class PulsarSubscriptionsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -77,6 +83,84 @@ class PulsarSubscriptionsIT {
         client.close();
         cluster.passed();
         cluster.close();
+    }
+
+    @Test
+    void shouldRefuseOneBatchAndStoreTheNext() throws Exception {
+        client.topics()
+                .create(
+                        topic,
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .maxMessageBytes(2_000)
+                                .build());
+        try (var producer = pulsar.newProducer()
+                .topic(topic)
+                .compressionType(CompressionType.ZLIB)
+                .batchingMaxMessages(2)
+                .batchingMaxPublishDelay(PATIENCE.toMillis(), MILLISECONDS)
+                .create()) {
+            var sends = Stream.of(1, 1, 1, 50_000, 1, 1)
+                    .map(size -> producer.sendAsync(new byte[size]))
+                    .toList();
+
+            assertThatThrownBy(sends.get(3)::get).hasCauseInstanceOf(PulsarClientException.NotAllowedException.class);
+            assertThat(((MessageIdAdv) sends.get(4).get()).getEntryId()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void shouldDeduplicateBatchesByKeyWithoutLoss() throws Exception {
+        client.topics()
+                .create(
+                        topic,
+                        TopicConfig.builder().partitions(1).deduplicate(true).build());
+        var named = pulsar.newProducer().topic(topic).producerName("till");
+        try (var producer = named.clone()
+                .batcherBuilder(BatcherBuilder.KEY_BASED)
+                .batchingMaxMessages(4)
+                .batchingMaxPublishDelay(PATIENCE.toMillis(), MILLISECONDS)
+                .create()) {
+            Stream.of("a", "b", "a", "b")
+                    .map(key -> producer.newMessage().key(key).sendAsync())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertThatThrownBy(named::create).isInstanceOf(PulsarClientException.ProducerBusyException.class);
+        }
+
+        try (var producer = named.create()) {
+            assertThat(producer.getLastSequenceId()).isEqualTo(3);
+            assertThat(((MessageIdAdv) producer.newMessage().sequenceId(3).send()).getEntryId())
+                    .isEqualTo(-1);
+            assertThat(((MessageIdAdv) producer.newMessage().sequenceId(9).send()).getEntryId())
+                    .isEqualTo(4);
+        }
+    }
+
+    @Test
+    void shouldReopenAProducerWhoseTopicWasDeleted() throws Exception {
+        try (var producer = pulsar.newProducer().topic("shop/eu/gone").create()) {
+            MessageIdAdv first = (MessageIdAdv) producer.send(new byte[(5 << 20) - 200]);
+            client.topics().delete("_ns.shop_-2Feu.gone");
+
+            assertThat(((MessageIdAdv) producer.send(new byte[1])).getLedgerId())
+                    .isGreaterThan(first.getLedgerId());
+        }
+    }
+
+    @Test
+    void shouldEndOnlyTheConnectionOfAnInvalidCommand() throws Exception {
+        for (BaseCommand.Type type : List.of(BaseCommand.Type.SEND, BaseCommand.Type.NEW_TXN)) {
+            try (PulsarSocket socket = new PulsarSocket(cluster.pulsarAddress(1), PATIENCE)) {
+                assertThat(socket.ask(PulsarCommand.producer(1, "non-persistent://a/b/c"))
+                                .summary())
+                        .contains("non-persistent topics");
+                socket.publish(topic, "a");
+
+                assertThat(socket.ask(PulsarCommand.of(type)).summary()).startsWith("NotAllowedError");
+                assertThatThrownBy(socket::next).isInstanceOf(EOFException.class);
+            }
+        }
     }
 
     @Test
