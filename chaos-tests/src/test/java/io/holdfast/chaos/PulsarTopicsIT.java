@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.ProducerRecord;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -108,6 +109,18 @@ class PulsarTopicsIT {
             sendBatch("d");
             assertThat(drain(reader)).containsExactly("d");
         }
+    }
+
+    @Test
+    void shouldReplaceARecordThatNoClientCanReceive() throws Exception {
+        sendBatch("a");
+        try (var other = client.newProducer()) {
+            other.send(ProducerRecord.of(topic, null, new byte[(5 << 20) + (20 << 10)]))
+                    .join();
+        }
+        sendBatch("b");
+
+        assertThat(read(reader(MessageId.earliest))).containsExactly("a", null, "b");
     }
 
     @Test

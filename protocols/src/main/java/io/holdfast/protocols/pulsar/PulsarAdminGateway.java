@@ -52,7 +52,7 @@ public final class PulsarAdminGateway implements JsonGateway {
                 call -> CompletableFuture.completedFuture(list(Stream.empty())),
                 "non-persistent/*/*",
                 "non-persistent/*/*/partitioned");
-        TopicRoutes.addTo(routes);
+        AdminTopicCalls.addTo(routes);
     }
 
     private CompletableFuture<Stream<String>> namespaces(AdminCall call) {

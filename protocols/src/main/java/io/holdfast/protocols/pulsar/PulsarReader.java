@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.HashCode;
 import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.CreditedReads;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.message.RecordAttributes;
 import io.holdfast.node.request.Headers;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.LogServiceGrpc;
@@ -134,14 +136,30 @@ final class PulsarReader implements MessageSource {
         if (!position.take(stored.getOffset())) {
             return 0;
         }
-        if (stored.getOffset() != batched) {
-            consumer.deliver(stored.getOffset(), stored.getRecord(), 0);
-            return 1;
+        ByteString frame = frame(stored.getOffset(), stored.getRecord());
+        session.deliver(
+                frame.size() <= PulsarFrame.FRAME_BYTES_MAX
+                        ? frame
+                        : frame(stored.getOffset(), omitted(stored.getRecord())));
+        return stored.getOffset() == batched ? batchIndex + 1 : 1;
+    }
+
+    private ByteString frame(long offset, Record record) {
+        if (offset != batched) {
+            return PulsarMessages.frame(consumer.messageCommand(offset, 0), record);
         }
         List<Record> batch = new ArrayList<>(Collections.nCopies(batchIndex, Record.getDefaultInstance()));
-        batch.add(stored.getRecord());
-        session.deliver(PulsarMessages.batchFrame(consumer.messageCommand(batched - batchIndex, 0), batch));
-        return batch.size();
+        batch.add(record);
+        return PulsarMessages.batchFrame(consumer.messageCommand(batched - batchIndex, 0), batch);
+    }
+
+    /** Stands for a record at which a client would close its connection. Without it, the client would wait for that last id. */
+    private static Record omitted(Record record) {
+        return Record.newBuilder()
+                .setEventTime(record.getEventTime())
+                .addHeaders(
+                        RecordAttributes.header("HOLDFAST_OMITTED_BYTES", Integer.toString(record.getSerializedSize())))
+                .build();
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The calls of the admin API about one topic. */
-final class TopicRoutes {
+final class AdminTopicCalls {
     private static final String TOPIC = "persistent/*/*/*";
     private static final String PARTITIONS = TOPIC + "/partitions";
     private static final String RETENTION = TOPIC + "/retention";
@@ -26,16 +26,16 @@ final class TopicRoutes {
     private static final String MEGABYTES = "retentionSizeInMB";
     private static final int UNLIMITED = -1;
 
-    private TopicRoutes() {}
+    private AdminTopicCalls() {}
 
     static void addTo(JsonRoutes<AdminCall> routes) {
         routes.add("PUT", call -> create(call, 0), TOPIC);
         routes.add("DELETE", call -> delete(call, false), TOPIC);
-        routes.add("GET", TopicRoutes::partitions, PARTITIONS);
+        routes.add("GET", AdminTopicCalls::partitions, PARTITIONS);
         routes.add("PUT", call -> create(call, count(call)), PARTITIONS);
-        routes.add("POST", TopicRoutes::grow, PARTITIONS);
+        routes.add("POST", AdminTopicCalls::grow, PARTITIONS);
         routes.add("DELETE", call -> delete(call, true), PARTITIONS);
-        routes.add("GET", call -> show(call, TopicRoutes::policy), RETENTION);
+        routes.add("GET", call -> show(call, AdminTopicCalls::policy), RETENTION);
         routes.add("POST", call -> retain(call, retention(call.json())), RETENTION);
         routes.add("DELETE", call -> retain(call, PulsarTopics.config(0).toBuilder()), RETENTION);
         routes.add("GET", call -> show(call, TopicConfig::getDeduplicate), DEDUPLICATION);
