@@ -9,7 +9,6 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.PartitionOffset;
-import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import java.util.BitSet;
@@ -127,10 +126,6 @@ final class PulsarConsumer {
 
     boolean isClosed() {
         return closed != null;
-    }
-
-    void deliver(long offset, Record record, int redeliveries) {
-        session.deliver(PulsarMessages.frame(messageCommand(offset, redeliveries), record));
     }
 
     BaseCommand messageCommand(long offset, int redeliveries) {
