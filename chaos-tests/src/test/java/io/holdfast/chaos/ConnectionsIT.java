@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import io.holdfast.chaos.workload.PulsarCommand;
+import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConnectionFilter;
@@ -43,7 +45,13 @@ class ConnectionsIT extends KafkaCluster {
     @BeforeAll
     static void start() throws IOException {
         shareForKafka(
-                3, List.of(RunningCluster.AMQP, RunningCluster.MQTT, RunningCluster.NATS, RunningCluster.ROCKETMQ));
+                3,
+                List.of(
+                        RunningCluster.AMQP,
+                        RunningCluster.MQTT,
+                        RunningCluster.NATS,
+                        RunningCluster.PULSAR,
+                        RunningCluster.ROCKETMQ));
     }
 
     private static List<ConnectionSummary> find(String search) {
@@ -171,6 +179,27 @@ class ConnectionsIT extends KafkaCluster {
 
             assertThat(List.of(found.published().total(), found.delivered().total()))
                     .containsOnly(1L);
+            client.connections().close(found.client().connectionId(), "it hangs");
+            assertThatThrownBy(socket::next).isInstanceOfAny(EOFException.class, SocketException.class);
+        }
+    }
+
+    @Test
+    void shouldCountAndCloseAClientOfPulsar() throws Exception {
+        client.topics().create("flowing", 1, 3);
+        send("flowing", 1);
+        try (PulsarSocket socket = new PulsarSocket(cluster.pulsarAddress(2), PATIENCE)) {
+            socket.publish("flowing", "a");
+            socket.write(PulsarCommand.flow(socket.subscribe("flowing", "workers"), 1));
+            socket.finish(socket.next());
+            assertThat(socket.next().body()).isEqualTo("a");
+            ConnectionSummary found = client.connections()
+                    .list(new ConnectionFilter("", List.of("pulsar"), null), "", 0)
+                    .connections()
+                    .get(0);
+
+            assertThat(List.of(found.published().total(), found.delivered().total()))
+                    .containsExactly(1L, 2L);
             client.connections().close(found.client().connectionId(), "it hangs");
             assertThatThrownBy(socket::next).isInstanceOfAny(EOFException.class, SocketException.class);
         }

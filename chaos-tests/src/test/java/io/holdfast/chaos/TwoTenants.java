@@ -33,6 +33,8 @@ abstract class TwoTenants extends HealthyCluster {
                         RunningCluster.MQTT,
                         RunningCluster.OPENWIRE,
                         RunningCluster.NSQ,
+                        RunningCluster.PULSAR,
+                        RunningCluster.PULSAR_HTTP,
                         RunningCluster.ROCKETMQ,
                         RunningCluster.NSQ_HTTP,
                         RunningCluster.SCHEMA,

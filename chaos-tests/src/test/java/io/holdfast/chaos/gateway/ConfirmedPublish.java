@@ -13,6 +13,7 @@ import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
+import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.Permission.ResourceType;
 import io.nats.client.Connection;
@@ -27,6 +28,7 @@ enum ConfirmedPublish {
     AMQP10(ResourceType.SUBJECT, "amqp:unauthorized-access"),
     NSQ(ResourceType.TOPIC, "E_UNAUTHORIZED"),
     ROCKETMQ(ResourceType.TOPIC, "code 16"),
+    PULSAR(ResourceType.TOPIC, "AuthorizationError"),
     PUBSUB(ResourceType.TOPIC, "PERMISSION_DENIED");
 
     /** The kind of resource on which the client needs {@code publish}. */
@@ -43,7 +45,7 @@ enum ConfirmedPublish {
     /**
      * Throws the node's error.
      *
-     * @param target a subject of the topic; for Pub/Sub, NSQ and RocketMQ, its name
+     * @param target a subject of the topic; for Pub/Sub, NSQ, Pulsar and RocketMQ, its name
      * @param isRefused whether to wait for an error: NATS does not tie it to a message
      */
     void send(Login login, Scene scene, String target, boolean isRefused) throws Exception {
@@ -56,6 +58,7 @@ enum ConfirmedPublish {
             case AMQP10 -> jms(login, JmsLibrary.QPID, target);
             case NSQ -> nsq(login, scene, target);
             case ROCKETMQ -> rocketMq(login, scene, target);
+            case PULSAR -> pulsar(login, scene, target);
             case PUBSUB -> pubSub(login, scene, target);
         }
     }
@@ -111,6 +114,12 @@ enum ConfirmedPublish {
     private static void rocketMq(Login login, Scene scene, String topic) throws Exception {
         try (RocketMqSocket socket = login.rocketMq(scene.client)) {
             socket.publish(topic, 0, "c");
+        }
+    }
+
+    private static void pulsar(Login login, Scene scene, String topic) throws Exception {
+        try (PulsarSocket socket = login.pulsar(scene.client)) {
+            socket.publish(topic, "c");
         }
     }
 

@@ -107,6 +107,7 @@ class GatewaysIT {
                         RunningCluster.STOMP,
                         RunningCluster.OPENWIRE,
                         RunningCluster.NSQ,
+                        RunningCluster.PULSAR,
                         RunningCluster.ROCKETMQ,
                         RunningCluster.MQTT));
         client = cluster.connect();

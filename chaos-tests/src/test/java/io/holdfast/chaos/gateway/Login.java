@@ -13,6 +13,7 @@ import io.holdfast.chaos.SecuredClients;
 import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
+import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.cli.security.CertificateAuthority;
 import io.holdfast.client.HoldfastClient;
@@ -85,6 +86,10 @@ record Login(RunningCluster cluster, String user, boolean isEncrypted) {
 
     NsqSocket nsq(HoldfastClient administrator) throws IOException {
         return new SecuredClients(cluster, tls()).nsq(administrator, user);
+    }
+
+    PulsarSocket pulsar(HoldfastClient administrator) throws IOException {
+        return new SecuredClients(cluster, tls()).pulsar(administrator, user);
     }
 
     RocketMqSocket rocketMq(HoldfastClient administrator) throws IOException {

@@ -11,6 +11,8 @@ import io.holdfast.chaos.PubSubProject;
 import io.holdfast.chaos.StompWire;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.chaos.workload.NsqSocket;
+import io.holdfast.chaos.workload.PulsarCommand;
+import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.Permission.ResourceType;
 import jakarta.jms.JMSException;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.pulsar.common.api.proto.BaseCommand;
 
 /** How a client of each protocol keeps receiving the messages of a {@link Scene}, whose name is a topic, a queue group and a subject. */
 enum OpenDelivery {
@@ -32,6 +35,8 @@ enum OpenDelivery {
     AMQP10(ResourceType.EXCHANGE, "amqp:unauthorized-access"),
     NSQ(ResourceType.GROUP, "E_UNAUTHORIZED"),
     ROCKETMQ(ResourceType.TOPIC, "code 16"),
+    PULSAR(ResourceType.GROUP, "AuthorizationError"),
+    PULSAR_READER(ResourceType.TOPIC, "AuthorizationError"),
     PUBSUB(ResourceType.GROUP, "PERMISSION_DENIED");
 
     /** One of the kinds of resources on which the client needs {@code consume}. */
@@ -59,6 +64,8 @@ enum OpenDelivery {
             case AMQP10 -> jms(login, JmsLibrary.QPID, scene.name, onMessage);
             case NSQ -> nsq(login, scene, onMessage);
             case ROCKETMQ -> rocketMq(login, scene, onMessage);
+            case PULSAR -> pulsar(login, scene, PulsarCommand.subscribe(1, scene.name, scene.name), onMessage);
+            case PULSAR_READER -> pulsar(login, scene, PulsarCommand.reader(1, scene.name), onMessage);
             case PUBSUB -> pubSub(login, scene, onMessage);
         };
     }
@@ -161,6 +168,22 @@ enum OpenDelivery {
                 RocketMqSocket.Pulled pulled = socket.pull(scene.name, scene.name, 0, offset, Duration.ofSeconds(1));
                 pulled.bodies().forEach(body -> onMessage.run());
                 offset = pulled.nextOffset();
+            }
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    /** The command that closes a consumer has no reason. A client learns it when it subscribes again. */
+    private static String pulsar(Login login, Scene scene, PulsarCommand subscribe, Runnable onMessage) {
+        try (PulsarSocket socket = login.pulsar(scene.client)) {
+            while (true) {
+                socket.ask(subscribe).expect(BaseCommand.Type.SUCCESS);
+                PulsarCommand frame = socket.ask(PulsarCommand.flow(1, 2500));
+                for (; frame.command().hasMessage(); frame = socket.next()) {
+                    onMessage.run();
+                }
+                frame.expect(BaseCommand.Type.CLOSE_CONSUMER);
             }
         } catch (IOException e) {
             return e.toString();

@@ -12,6 +12,7 @@ import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.NamedCluster;
 import io.holdfast.chaos.RegistryCaller;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.chaos.SecuredClients;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
@@ -46,6 +47,8 @@ final class WatchedTraffic {
             RunningCluster.STOMP,
             RunningCluster.OPENWIRE,
             RunningCluster.NSQ,
+            RunningCluster.PULSAR,
+            RunningCluster.PULSAR_HTTP,
             RunningCluster.ROCKETMQ,
             RunningCluster.SCHEMA,
             RunningCluster.MQTT,
@@ -89,6 +92,7 @@ final class WatchedTraffic {
         traffic.push();
         traffic.usePages();
         traffic.useSchemas();
+        traffic.usePulsarAdmin();
         traffic.restartNode();
 
         assertThat(String.join("\n", calls.take()))
@@ -275,6 +279,19 @@ final class WatchedTraffic {
                         == 200);
         for (String request : List.of("GET /schemas/ids/1", "GET /schemas")) {
             await(request, PATIENCE, () -> registry.send(request, "").statusCode() == 200);
+        }
+    }
+
+    private void usePulsarAdmin() {
+        RegistryCaller admin =
+                new SecuredClients(cluster, login.tls()).pulsarAdmin(newUser().basic());
+        for (String path : List.of("", "/orders/partitions")) {
+            await(
+                    "Pulsar's topics",
+                    PATIENCE,
+                    () -> admin.send("GET /persistent/public/default" + path, "")
+                                    .statusCode()
+                            == 200);
         }
     }
 
