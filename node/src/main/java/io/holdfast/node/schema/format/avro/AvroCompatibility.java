@@ -19,11 +19,18 @@ final class AvroCompatibility {
 
     private final TypeComparison<Schema> comparison = new TypeComparison<>(this::compare);
     private final IdentityHashMap<Schema, Set<String>> aliases = new IdentityHashMap<>();
+    private final boolean ignoresRecordNames;
 
-    private AvroCompatibility() {}
+    private AvroCompatibility(boolean ignoresRecordNames) {
+        this.ignoresRecordNames = ignoresRecordNames;
+    }
 
     static List<Incompatibility> problems(Schema reader, Schema writer) {
-        return new AvroCompatibility().comparison.problems(reader, writer);
+        return new AvroCompatibility(false).comparison.problems(reader, writer);
+    }
+
+    static List<Incompatibility> problemsIgnoringRecordNames(Schema reader, Schema writer) {
+        return new AvroCompatibility(true).comparison.problems(reader, writer);
     }
 
     private void compare(Schema reader, Schema writer) {
@@ -68,7 +75,8 @@ final class AvroCompatibility {
         return switch (reader.getType()) {
             case RECORD, ENUM, FIXED ->
                 reader.getType() == written
-                        && (reader.getName().equals(writer.getName())
+                        && ((ignoresRecordNames && written == Schema.Type.RECORD)
+                                || reader.getName().equals(writer.getName())
                                 || aliases.computeIfAbsent(reader, Schema::getAliases)
                                         .contains(writer.getFullName()));
             case STRING, BYTES -> written == Schema.Type.STRING || written == Schema.Type.BYTES;

@@ -80,6 +80,11 @@ public final class AvroSchema implements ParsedSchema {
         return AvroCompatibility.problems(types.root(), ((AvroSchema) writer).types.root());
     }
 
+    /** Compares records only by their fields, as the decoder of Avro's Java library does. */
+    public List<Incompatibility> problemsIgnoringRecordNames(ParsedSchema writer) {
+        return AvroCompatibility.problemsIgnoringRecordNames(types.root(), ((AvroSchema) writer).types.root());
+    }
+
     @Override
     public String decode(ByteBuffer payload) {
         return new AvroDecoder(payload).decode(types.root());

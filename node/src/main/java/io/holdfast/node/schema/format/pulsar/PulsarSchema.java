@@ -20,7 +20,7 @@ public final class PulsarSchema implements ParsedSchema {
     private final String type;
 
     /** Pulsar also describes JSON in Avro's notation. */
-    private final @Nullable ParsedSchema avro;
+    private final @Nullable AvroSchema avro;
 
     private final String rootMessage;
     private final List<PulsarSchema> keyAndValue;
@@ -32,7 +32,7 @@ public final class PulsarSchema implements ParsedSchema {
         this.source = source;
         type = source.path("type").asText();
         String definition = source.path("schema").asText();
-        avro = type.equals("AVRO") || type.equals("JSON") ? AvroSchema.parse(definition, Map.of()) : null;
+        avro = type.equals("AVRO") || type.equals("JSON") ? (AvroSchema) AvroSchema.parse(definition, Map.of()) : null;
         rootMessage = type.equals("PROTOBUF_NATIVE")
                 ? JsonText.readSchema(definition).path("rootMessageTypeName").asText()
                 : "";
@@ -80,7 +80,7 @@ public final class PulsarSchema implements ParsedSchema {
             return List.of(new Incompatibility("", "the message " + rootMessage + " is not " + other.rootMessage));
         }
         if (avro != null && other.avro != null) {
-            return avro.problemsReading(other.avro);
+            return avro.problemsIgnoringRecordNames(other.avro); // programs name their classes as they like
         }
         return IntStream.range(0, keyAndValue.size())
                 .mapToObj(i -> keyAndValue.get(i).problemsReading(other.keyAndValue.get(i)))
