@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT SERVER NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -59,6 +59,14 @@ describe() {
       need "the folder $source, as chaos-tests/compat/rocketmq/suite.sh describes" test -d "$source"
       need_namespaces
       need "the package iproute2" command -v ip ;;
+    pulsar)
+      about="programs with Pulsar's clients, on Pulsar and on Holdfast"
+      need_pulsar_client ;;
+    pulsar-suite)
+      about="the tests of Pulsar's client for Python"
+      source=$sources/pulsar-client-python
+      need "the folder $source, as chaos-tests/compat/pulsar/suite.sh describes" test -d "$source"
+      need_pulsar_client ;;
     fuzz) about="Jazzer on the parsers" ;;
     docker)
       about="the image, with the test library"
@@ -104,6 +112,12 @@ need_machines() {
   need "the packages mmdebstrap, systemd-container and openssh-client" which mmdebstrap systemd-nspawn ssh
 }
 
+need_pulsar_client() {
+  need_namespaces
+  need "the packages curl and iproute2" which curl ip
+  need "the PULSAR_PYTHON that chaos-tests/compat/pulsar/programs.sh describes" "${PULSAR_PYTHON:-python3}" -c 'import pulsar, fastavro'
+}
+
 need_source() {
   source=$sources/$1-$2
   need "the folder $source, from 'apt-get source $1' on Debian 12" test -d "$source"
@@ -118,6 +132,8 @@ execute() {
     serializers) chaos-tests/compat/schemas/serializers.sh ;;
     rocketmq) SERVER=rocketmq chaos-tests/compat/rocketmq/programs.sh && chaos-tests/compat/rocketmq/programs.sh ;;
     rocketmq-e2e) chaos-tests/compat/rocketmq/suite.sh "$source" ;;
+    pulsar) SERVER=pulsar chaos-tests/compat/pulsar/programs.sh && chaos-tests/compat/pulsar/programs.sh ;;
+    pulsar-suite) chaos-tests/compat/pulsar/suite.sh "$source" ;;
     fuzz) ./mvnw -pl protocols -am -Pfuzz test -DskipTests ;;
     docker)
       deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \

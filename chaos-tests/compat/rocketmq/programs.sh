@@ -45,11 +45,6 @@ for _ in "$@"; do
 done
 for program in "$@"; do
   describe "$program"
-  if sed -e "s/^\[$server\] //" -e '/^\[/d' "$here/expected/$expected.txt" | diff - "$work/$program.txt"; then
-    echo "passed $program"
-  else
-    echo "FAILED $program: see $work/$program.log"
-    failed=1
-  fi
+  compare "$program" "$expected" || failed=1
 done
 exit $failed
