@@ -214,7 +214,7 @@ public final class ProducerTable implements ReplicatedTable {
     }
 
     /** The fence and the answer are one step. Otherwise a late batch of the earlier instance could take the numbers of the new one. */
-    StoredNumber open(OpenNumberedProducer command, long nowMs) {
+    private StoredNumber open(OpenNumberedProducer command, long nowMs) {
         State state = states.computeIfAbsent(command.getProducerId(), id -> new State());
         if (Integer.compareUnsigned(command.getEpoch(), state.epoch) > 0) {
             state.resumedAt = 0;
