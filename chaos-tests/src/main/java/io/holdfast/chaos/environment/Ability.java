@@ -21,7 +21,9 @@ public enum Ability {
     /** No fault: reading the heap, the threads and the open files of a node. */
     USAGE("measure the resources of a node"),
     /** No fault: the library is on the class path. The release archive does not have it. */
-    ROCKETMQ_CLIENT("load the client of RocketMQ");
+    ROCKETMQ_CLIENT("load the client of RocketMQ"),
+    /** Likewise. */
+    PULSAR_CLIENT("load the client of Pulsar");
 
     private final String words;
 

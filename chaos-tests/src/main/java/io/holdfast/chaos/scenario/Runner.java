@@ -23,6 +23,10 @@ import java.util.function.Consumer;
 
 /** Runs a scenario, and checks its results. */
 public final class Runner {
+    private static final Map<Ability, String> CLIENT_CLASSES = Map.of(
+            Ability.ROCKETMQ_CLIENT, "/org/apache/rocketmq/client/ClientConfig.class",
+            Ability.PULSAR_CLIENT, "/org/apache/pulsar/client/impl/PulsarClientImpl.class");
+
     private static final Duration START_PATIENCE = Duration.ofMinutes(4);
     private static final int OPERATIONS_BEFORE = 20;
 
@@ -55,9 +59,11 @@ public final class Runner {
         try (Environment environment = layout.layOut(folder.resolve("nodes"), scenario)) {
             Set<Ability> missing = new TreeSet<>(scenario.needs());
             missing.removeAll(environment.abilities());
-            if (Runner.class.getResource("/org/apache/rocketmq/client/ClientConfig.class") != null) {
-                missing.remove(Ability.ROCKETMQ_CLIENT);
-            }
+            CLIENT_CLASSES.forEach((ability, file) -> {
+                if (Runner.class.getResource(file) != null) {
+                    missing.remove(ability);
+                }
+            });
             if (!missing.isEmpty()) {
                 throw new UnsupportedOperationException(
                         String.join(", ", missing.stream().map(Ability::words).toList()));

@@ -23,6 +23,7 @@ import io.holdfast.chaos.workload.MqttWorkload;
 import io.holdfast.chaos.workload.PreparedWorkload;
 import io.holdfast.chaos.workload.PrintedWorkload;
 import io.holdfast.chaos.workload.PubSubWorkload;
+import io.holdfast.chaos.workload.PulsarWorkload;
 import io.holdfast.chaos.workload.QueueShape;
 import io.holdfast.chaos.workload.QueueWorkload;
 import io.holdfast.chaos.workload.RocketMqWorkload;
@@ -279,6 +280,16 @@ public final class Scenarios {
                             // A method reference would load the client at once.
                             (environment, folder, began, seed) ->
                                     RocketMqWorkload.create(environment, folder, began, seed)),
+            Scenario.of(
+                            "pulsar",
+                            "Pulsar's client sends with deduplication; leaders are killed, cut off or suspended, or all nodes lose power",
+                            run -> PowerScripts.leadersThenPower(run, "pulsar"),
+                            PROCESSES,
+                            LINKS,
+                            POWER,
+                            Ability.PULSAR_CLIENT)
+                    .with((environment, folder, began, seed) ->
+                            PulsarWorkload.create(environment, folder, began, seed)),
             Scenario.of(
                     "members",
                     "nodes are added and removed, also the metadata leader; another node is killed meanwhile",

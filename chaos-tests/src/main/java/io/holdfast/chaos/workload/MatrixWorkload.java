@@ -98,6 +98,9 @@ public final class MatrixWorkload extends Workload {
         RocketMqMatrixClients rocketMq = new RocketMqMatrixClients(environment);
         addPublisher("rocketmq", rocketMq::publish, HOME);
         addLasting("rocketmq", rocketMq, HOME);
+        PulsarMatrixClients pulsar = new PulsarMatrixClients(environment);
+        addPublisher("pulsar", pulsar::publish, HOME);
+        addLasting("pulsar", pulsar, HOME);
         for (JmsLibrary library : JmsLibrary.values()) {
             JmsMatrixClients jms = new JmsMatrixClients(environment, library);
             addPublisher(library.label(), jms::publish, HOME, NO_HOME, STREAM);
