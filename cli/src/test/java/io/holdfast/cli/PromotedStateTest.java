@@ -17,9 +17,13 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.SettledRetention;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.Node;
+import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,6 +94,11 @@ class PromotedStateTest {
 
         List<String> prices() {
             return new String(run("consume prices").out(), UTF_8).lines().toList();
+        }
+
+        boolean hasTriedToRelease(String stream) {
+            return run("consume " + stream).out().length == 0
+                    || new String(run("topic describe " + stream).out(), UTF_8).contains("kept for MQTT sessions");
         }
 
         boolean hasTriedToCompact() {
@@ -187,6 +196,48 @@ class PromotedStateTest {
         assertThat(standby.client.backups().exportSessions("").items()).hasSize(2);
         assertThat(standby.run(verify).out()).asString(UTF_8).contains("no differences");
         new StoredSessions(standby.client, standby.host).assertSessionsContinue();
+    }
+
+    @Test
+    void shouldKeepTheRecordsOfAStreamForSessionsWhileBothSidesAreReadOnly() throws Exception {
+        main.client
+                .topics()
+                .create(
+                        "news",
+                        TopicConfig.builder().subjects("news").stream(StreamConfig.builder()
+                                        .settled(SettledRetention.INTEREST)
+                                        .build())
+                                .build());
+        MqttMessage connect = MqttMessageBuilders.connect()
+                .clientId("display")
+                .cleanSession(false)
+                .build();
+        try (MqttWire display = new MqttWire(main.host)) {
+            display.ask(connect);
+            display.ask(MqttMessageBuilders.subscribe()
+                    .messageId(1)
+                    .addSubscription(MqttQoS.AT_LEAST_ONCE, "news")
+                    .build());
+            display.leave(MqttMessageBuilders.disconnect().build());
+        }
+        try (Producer producer = main.client.newProducer()) {
+            producer.send(ProducerRecord.of("news", null, "rain".getBytes(UTF_8))
+                            .withSubject("news"))
+                    .join();
+        }
+        await(() -> main.hasTriedToRelease("news"));
+
+        // A mirror of one topic has no sessions, and one of all topics gets them late.
+        standby.mirror(main, "news", () -> standby.end("news") == 1 && standby.hasTriedToRelease("news"));
+        assertThat(standby.run("consume news").out()).asString(UTF_8).isEqualTo("rain\n");
+        standby.takeOver(main, "*");
+
+        assertThat(main.run("consume news").out()).asString(UTF_8).isEqualTo("rain\n");
+        try (MqttWire display = new MqttWire(standby.host)) {
+            display.ask(connect);
+            assertThat(((MqttPublishMessage) display.next()).payload().toString(UTF_8))
+                    .isEqualTo("rain");
+        }
     }
 
     @Test

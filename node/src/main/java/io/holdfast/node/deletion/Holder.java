@@ -71,7 +71,7 @@ public enum Holder {
                                         && topic.getConfig().getRetainFor().equals(SubjectHomes.FALLBACK_AGE));
                     case SIZE -> protects || isFallback;
                     case SETTLED -> true;
-                    case STREAM -> StreamGroups.deletesSettled(topic);
+                    case STREAM -> StreamGroups.hasSettledRetention(topic);
                     case COMPACTION, STREAM_SETTLED, TRIM, SOURCE -> false;
                 };
             case BACKUP ->

@@ -4,6 +4,8 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
@@ -146,7 +148,9 @@ public final class RecordHolders {
             case BOUND_QUEUE -> replica.relay().keptFrom(topic);
             case SESSION -> {
                 SessionNeeds needs = sessions.get();
-                yield needs == null
+                // The sessions of a copy are older than its records, so only its source can tell what they need.
+                boolean isCopy = Mirrors.isReadOnly(topic) && SubjectHomes.storesSubjects(topic);
+                yield needs == null || isCopy
                         ? UNKNOWN
                         : needs.firstNeeded(
                                 topic, replica, yielded(holder, topic, due), searchEnd(topic, replica, due));
