@@ -8,6 +8,7 @@ import com.google.common.primitives.Ints;
 import com.google.common.primitives.Shorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.UUID;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.apache.pulsar.common.api.proto.CommandAck.AckType;
@@ -69,7 +70,7 @@ public record PulsarCommand(BaseCommand command, String body) {
 
     /** It begins at the first message. */
     public static PulsarCommand reader(long consumer, String topic) {
-        PulsarCommand frame = subscribe(consumer, topic, "reader");
+        PulsarCommand frame = subscribe(consumer, topic, "reader-" + UUID.randomUUID());
         frame.command
                 .getSubscribe()
                 .setSubType(SubType.Exclusive)

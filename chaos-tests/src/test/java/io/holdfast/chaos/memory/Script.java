@@ -1,11 +1,18 @@
 package io.holdfast.chaos.memory;
 
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import com.google.common.net.HostAndPort;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +47,18 @@ record Script(String address, @Nullable MethodDescriptor<?, ?> method, List<Step
                 Stream.concat(opening.stream(), Stream.of(new Step(request, answer)))
                         .toList(),
                 new byte[0]);
+    }
+
+    /** Sends a request of HTTP at full speed, and fails unless it succeeds. */
+    Script acceptedOnce() throws IOException {
+        HostAndPort node = HostAndPort.fromString(address);
+        try (Socket socket = new Socket(node.getHost(), node.getPort())) {
+            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.getOutputStream().write(request);
+            assertThat(new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1)).readLine())
+                    .startsWith("HTTP/1.1 20");
+        }
+        return this;
     }
 
     static Script call(String address, MethodDescriptor<?, ?> method, MessageLite... requests) {

@@ -16,6 +16,7 @@ enum ServedProtocol {
     AMQP10(SlowAmqp10::new, 16),
     NSQ(SlowNsq::new, 1),
     ROCKETMQ(SlowRocketMq::new, 4),
+    PULSAR(SlowPulsar::new, 5),
     MQTT(SlowMqtt::new, 1),
     NATS(SlowNats::new, 1),
     JETSTREAM(SlowJetStream::new, 1),
@@ -41,6 +42,7 @@ enum ServedProtocol {
         return switch (this) {
             case HTTP -> Stream.of(label(), "rabbitmq-http", "schema");
             case NSQ -> Stream.of(label(), "nsq-http");
+            case PULSAR -> Stream.of(label(), "pulsar-http");
             default -> Stream.of(label());
         };
     }

@@ -2,11 +2,9 @@ package io.holdfast.chaos.memory;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.common.net.HostAndPort;
 import io.holdfast.chaos.RegistryCaller;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.TestCluster;
@@ -15,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
-import java.net.Socket;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -67,15 +64,7 @@ final class SlowHttp extends ProtocolClients {
         String check = "/compatibility/subjects/" + topic + "/versions";
         String request =
                 RegistryCaller.schema("JSON", "{}").put("padding", body).toString();
-        Script upload = Script.post(registry, check, "application/json", request);
-        HostAndPort node = HostAndPort.fromString(registry);
-        try (Socket socket = new Socket(node.getHost(), node.getPort())) {
-            socket.setSoTimeout((int) PATIENCE.toMillis());
-            socket.getOutputStream().write(upload.request());
-            assertThat(new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1)).readLine())
-                    .startsWith("HTTP/1.1 200");
-        }
-        return List.of(upload);
+        return List.of(Script.post(registry, check, "application/json", request).acceptedOnce());
     }
 
     @Override
