@@ -233,10 +233,8 @@ final class PartitionComparison {
             if (nextPass < Long.MAX_VALUE) {
                 return;
             }
-            boolean deletesInside =
-                    both.from().keepTombstones() != null || both.from().status().topic().config().stream() != null;
             isDone = findings.isEmpty()
-                    || !deletesInside
+                    || !SourceCheck.deletesInside(both.from())
                     || (sinceFindings.isRunning() && sinceFindings.elapsed().compareTo(patience) >= 0);
             if (!isDone) {
                 if (!sinceFindings.isRunning()) {

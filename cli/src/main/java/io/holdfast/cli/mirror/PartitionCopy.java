@@ -110,6 +110,7 @@ final class PartitionCopy {
             SourceCheck check = new SourceCheck(
                     source,
                     from.keepTombstones(),
+                    SourceCheck.deletesInside(from),
                     last < Math.max(source.start(), target.start())
                             ? null
                             : Fingerprint.in(

@@ -60,8 +60,7 @@ final class PartitionStream {
         if (source.start() > copy.start()) {
             trimTo = Math.min(source.start(), queue.stored());
         }
-        boolean removesByItself =
-                described.keepTombstones() != null || described.status().topic().config().stream() != null;
+        boolean removesByItself = SourceCheck.deletesInside(described);
         isReportDue = removesByItself && copy.relayed() < Math.min(relayed, copy.end());
         sendSoon();
     }

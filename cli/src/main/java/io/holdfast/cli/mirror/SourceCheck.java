@@ -21,6 +21,7 @@ final class SourceCheck {
 
     private final MirroredTopic.Partition source;
     private final @Nullable Duration keepTombstones;
+    private final boolean deletesInside;
 
     /** The last record of the target, until the source has shown it. */
     private @Nullable Fingerprint unverified;
@@ -29,11 +30,21 @@ final class SourceCheck {
     private long safeMs;
 
     /** @param last null if the target has no record from the start of the source on */
-    SourceCheck(MirroredTopic.Partition source, @Nullable Duration keepTombstones, @Nullable Fingerprint last) {
+    SourceCheck(
+            MirroredTopic.Partition source,
+            @Nullable Duration keepTombstones,
+            boolean deletesInside,
+            @Nullable Fingerprint last) {
         this.source = source;
         this.keepTombstones = keepTombstones;
+        this.deletesInside = deletesInside;
         unverified = last;
         safeMs = last == null ? WallClock.millis() : last.appendMs();
+    }
+
+    /** Whether the topic deletes records other than its oldest ones. */
+    static boolean deletesInside(MirroredTopic topic) {
+        return topic.keepTombstones() != null || topic.status().topic().config().stream() != null;
     }
 
     boolean isVerified() {
@@ -57,9 +68,8 @@ final class SourceCheck {
         if (unverified != null && chunk.next() > unverified.offset()) {
             long offset = unverified.offset();
             Fingerprint found = Fingerprint.in(chunk.batches(), offset);
-            boolean mayBeCompacted =
-                    keepTombstones != null && source.offsetsFrom(offset) > source.offsetsFrom(offset + 1);
-            if (found == null ? !mayBeCompacted : !found.content().equals(unverified.content())) {
+            boolean mayBeDeleted = deletesInside && source.offsetsFrom(offset) > source.offsetsFrom(offset + 1);
+            if (found == null ? !mayBeDeleted : !found.content().equals(unverified.content())) {
                 return "the source has " + (found == null ? "no" : "another") + " record at offset " + offset
                         + ", so it has lost records that the mirror has. " + COPY_AGAIN;
             }

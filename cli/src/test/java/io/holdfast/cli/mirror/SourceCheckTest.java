@@ -15,9 +15,14 @@ class SourceCheckTest {
 
     /** The mirror ends with a very old record at offset 9. */
     private static SourceCheck check(Duration keepTombstones, Long... skipped) {
+        return check(keepTombstones, keepTombstones != null, skipped);
+    }
+
+    private static SourceCheck check(Duration keepTombstones, boolean deletesInside, Long... skipped) {
         return new SourceCheck(
                 new MirroredTopic.Partition("", 0, 100, 100, 100, List.of(skipped), List.of(), 0, 0, ""),
                 keepTombstones,
+                deletesInside,
                 Fingerprint.in(chunk(9L).batches(), 9));
     }
 
@@ -31,7 +36,9 @@ class SourceCheckTest {
     }
 
     @Test
-    void shouldAcceptAMissingRecordOnlyFromCompaction() {
+    void shouldAcceptAMissingRecordOnlyFromCompactionOrAStream() {
+        assertThat(check(null, true).refusal(chunk(10L), 10)).isNull();
+        assertThat(check(null, true, 8L, 50L).refusal(chunk(50L), 10)).contains("no record at offset 9");
         assertThat(check(null).refusal(chunk(10L), 10)).contains("no record at offset 9");
         assertThat(check(DAY).refusal(chunk(10L), 10)).isNull();
         assertThat(check(DAY, 8L, 50L).refusal(chunk(50L), 10)).contains("no record at offset 9");
