@@ -119,7 +119,7 @@ enum ConfirmedPublish {
 
     private static void pulsar(Login login, Scene scene, String topic) throws Exception {
         try (PulsarSocket socket = login.pulsar(scene.client)) {
-            socket.publish(topic, "c");
+            socket.publish(topic + scene.pulsarSuffixes().get(0), "c");
         }
     }
 

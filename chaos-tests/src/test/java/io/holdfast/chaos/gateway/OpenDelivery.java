@@ -18,7 +18,9 @@ import io.holdfast.client.Permission.ResourceType;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 
@@ -64,8 +66,9 @@ enum OpenDelivery {
             case AMQP10 -> jms(login, JmsLibrary.QPID, scene.name, onMessage);
             case NSQ -> nsq(login, scene, onMessage);
             case ROCKETMQ -> rocketMq(login, scene, onMessage);
-            case PULSAR -> pulsar(login, scene, PulsarCommand.subscribe(1, scene.name, scene.name), onMessage);
-            case PULSAR_READER -> pulsar(login, scene, PulsarCommand.reader(1, scene.name), onMessage);
+            case PULSAR ->
+                pulsar(login, scene, (id, topic) -> PulsarCommand.subscribe(id, topic, scene.name), onMessage);
+            case PULSAR_READER -> pulsar(login, scene, PulsarCommand::reader, onMessage);
             case PUBSUB -> pubSub(login, scene, onMessage);
         };
     }
@@ -175,11 +178,19 @@ enum OpenDelivery {
     }
 
     /** The command that closes a consumer has no reason. A client learns it when it subscribes again. */
-    private static String pulsar(Login login, Scene scene, PulsarCommand subscribe, Runnable onMessage) {
+    private static String pulsar(
+            Login login, Scene scene, BiFunction<Integer, String, PulsarCommand> subscribe, Runnable onMessage) {
+        List<String> suffixes = scene.pulsarSuffixes();
         try (PulsarSocket socket = login.pulsar(scene.client)) {
             while (true) {
-                socket.ask(subscribe).expect(BaseCommand.Type.SUCCESS);
-                PulsarCommand frame = socket.ask(PulsarCommand.flow(1, 2500));
+                for (int id = 0; id < suffixes.size(); id++) {
+                    socket.ask(subscribe.apply(id, scene.name + suffixes.get(id)))
+                            .expect(BaseCommand.Type.SUCCESS);
+                }
+                for (int id = 0; id < suffixes.size(); id++) {
+                    socket.write(PulsarCommand.flow(id, 2500));
+                }
+                PulsarCommand frame = socket.next();
                 for (; frame.command().hasMessage(); frame = socket.next()) {
                     onMessage.run();
                 }

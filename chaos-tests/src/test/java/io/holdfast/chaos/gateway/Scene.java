@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What one row of the table works on in one protocol. Its topic, its group, its transactional id and the user that it changes all have the same name. */
@@ -33,6 +34,19 @@ final class Scene {
         this.name = name;
         this.client = client;
         this.administrator = administrator;
+    }
+
+    /** What Pulsar's clients append to the name of the topic, for each of its partitions. */
+    List<String> pulsarSuffixes() {
+        int count = client.topics().list(name).stream()
+                .filter(topic -> topic.name().equals(name))
+                .mapToInt(topic -> topic.config().partitions())
+                .sum();
+        return count < 2
+                ? List.of("")
+                : IntStream.range(0, count)
+                        .mapToObj(index -> "-partition-" + index)
+                        .toList();
     }
 
     /** With the records a and b. */
