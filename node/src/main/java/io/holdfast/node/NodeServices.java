@@ -124,7 +124,7 @@ final class NodeServices {
         DeadLetterRoute deadLetters = protocols.deadLetterRoute(node);
         queueGroups =
                 steps.started("queue groups", new QueueServices(node, log, transactions, groups.gates, deadLetters));
-        steps.started("retention", new Retention(node, consumers, consumerGroups.trims(), log.holders()));
+        steps.started("retention", new Retention(node, consumers::of, consumerGroups.trims(), log.holders()));
         steps.started("streams", new StreamServices(node, log, queueGroups.idle()));
         GroupFigures backlogs = steps.started(
                 "metrics of groups",

@@ -13,7 +13,6 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TrimCommand;
-import io.holdfast.node.consumer.ConsumerGroupProgress;
 import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
@@ -32,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +50,7 @@ public final class Retention implements AutoCloseable {
     private static final int ROUNDS_PER_HIBERNATED_CHECK = 30;
 
     private final ClusterState state;
-    private final ConsumerGroupProgress streams;
+    private final Function<Set<Long>, CompletableFuture<List<ConsumerGroupPositions>>> positionsIn;
     private final PendingWork<GroupId> trims;
     private final RecordHolders holders;
     private final Executor executor;
@@ -58,10 +58,14 @@ public final class Retention implements AutoCloseable {
     private final AtomicBoolean asking = new AtomicBoolean();
     private int round;
 
+    /** @param positionsIn the positions of all consumer groups in the topics with these ids */
     public Retention(
-            NodeContext node, ConsumerGroupProgress streams, PendingWork<GroupId> trims, RecordHolders holders) {
+            NodeContext node,
+            Function<Set<Long>, CompletableFuture<List<ConsumerGroupPositions>>> positionsIn,
+            PendingWork<GroupId> trims,
+            RecordHolders holders) {
         this.state = node.state();
-        this.streams = streams;
+        this.positionsIn = positionsIn;
         this.trims = trims;
         this.holders = holders;
         this.executor = node.executor();
@@ -160,7 +164,8 @@ public final class Retention implements AutoCloseable {
                 .map(candidate -> candidate.replica.group().group().topicId())
                 .collect(Collectors.toSet());
         CompletableFuture<Void> registered = new CompletableFuture<>();
-        CompletableFuture<List<ConsumerGroupPositions>> positions = registered.thenCompose(ok -> streams.of(topicIds));
+        CompletableFuture<List<ConsumerGroupPositions>> positions =
+                registered.thenCompose(ok -> positionsIn.apply(topicIds));
         for (Candidate candidate : candidates) {
             trims.add(
                     candidate.replica.group().group(),
@@ -191,7 +196,10 @@ public final class Retention implements AutoCloseable {
                     TrimCommand trim = holders.planTrim(replica, candidate.due(unread), unread);
                     return trim == null
                             ? CompletableFuture.completedFuture(0L)
-                            : replica.commands().trim(trim);
+                            : replica.commands()
+                                    .trim(trim.toBuilder()
+                                            .setBeforeOffset(Math.min(trim.getBeforeOffset(), candidate.limit()))
+                                            .build());
                 })
                 .exceptionally(failure -> {
                     LOG.debug("could not trim {} yet: {}", replica.group().group(), failure.getMessage());
@@ -211,9 +219,15 @@ public final class Retention implements AutoCloseable {
             TopicConfig config, PartitionReplica replica, long byAge, long bySize, long keptSettled, long unsettled) {
         /** Whether their positions can change the result. To get them takes a request to each shard. */
         boolean dependsOnConsumerGroups() {
-            long settled = deletesSettled() ? Longs.min(unsettled, keptSettled, replica.stableOffset()) : 0;
             return (config.getProtectUnsettled() || deletesSettled())
-                    && Longs.max(byAge, bySize, settled) > replica.log().startOffset();
+                    && limit() > replica.log().startOffset();
+        }
+
+        /** No trim goes further. A queue group that is deleted meanwhile holds no records, but it has not settled them. */
+        long limit() {
+            long settled = deletesSettled() ? Longs.min(unsettled, keptSettled, replica.stableOffset()) : 0;
+            long due = Longs.max(byAge, bySize, settled);
+            return config.getProtectUnsettled() ? Math.min(due, unsettled) : due;
         }
 
         /** In a work queue, records wait for its one queue group, even if consumer groups have read them. */
