@@ -18,7 +18,6 @@ abstract class DeliveredTopic implements LogFollower.ResponseSource {
     private final DeliveringCall<?> call;
     private final TopicPartition any;
     private final Map<Integer, Long> next = new HashMap<>();
-    private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>();
 
     /** @param any partition of the topic */
     DeliveredTopic(DeliveringCall<?> call, TopicPartition any) {
@@ -38,7 +37,6 @@ abstract class DeliveredTopic implements LogFollower.ResponseSource {
     /** Ends the reads for good. */
     final void stop() {
         call.follower.remove(this);
-        waits.values().forEach(wait -> wait.cancel(false));
     }
 
     @Override
@@ -69,9 +67,7 @@ abstract class DeliveredTopic implements LogFollower.ResponseSource {
 
     @Override
     public final CompletableFuture<Void> readable(int partition, long offset) {
-        CompletableFuture<Void> readable = call.shared.ends().readable(partition(partition), offset);
-        waits.put(partition, readable);
-        return readable;
+        return call.shared.ends().readable(partition(partition), offset);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,9 @@ public final class LogFollower {
     private final Deque<Partition> due = new ArrayDeque<>();
     private final List<Partition> behindParent = new ArrayList<>();
 
+    /** The last result of {@link Source#readable} for each partition. */
+    private final Map<Partition, CompletableFuture<Void>> waits = new HashMap<>(2);
+
     /** Their pages were dropped. They are first in {@link #due}, and no other read begins, because a faster one would win again. */
     private final Set<Partition> owedTurn = new HashSet<>();
 
@@ -73,7 +77,10 @@ public final class LogFollower {
         /** The first offset that is still stored. */
         CompletableFuture<Long> earliest(int partition);
 
-        /** Completes when the record at the end of the log may have come; at once if {@link #page} waits for it. */
+        /**
+         * Completes when the record at the end of the log may have come; at once if {@link #page} waits for it. The follower cancels the
+         * future when it leaves the partition.
+         */
         CompletableFuture<Void> readable(int partition, long offset);
 
         /** Says that the log has deleted records before the client got them. {@link #next} is past them already. */
@@ -204,6 +211,7 @@ public final class LogFollower {
         owedTurn.removeIf(partition -> partition.source == source);
         behindParent.removeIf(partition -> partition.source == source);
         headStartOver.complete(null); // no step of a removed partition runs
+        cancelUnusedWaits();
     }
 
     public void stop() {
@@ -212,6 +220,14 @@ public final class LogFollower {
                 .mapToLong(partition -> partition.source.partitionBytes())
                 .sum());
         followed.clear();
+        cancelUnusedWaits();
+    }
+
+    private void cancelUnusedWaits() {
+        Map<Partition, CompletableFuture<Void>> unused = new HashMap<>(waits);
+        unused.keySet().removeAll(followed);
+        waits.keySet().retainAll(followed);
+        unused.values().forEach(wait -> wait.cancel(false));
     }
 
     /** Reads what is due. Call it also when the parents of partitions may have changed. */
@@ -290,16 +306,21 @@ public final class LogFollower {
         }
         long next = partition.next();
         if (next >= page.highWatermark) {
-            after(
-                    partition,
-                    () -> partition.source.readable(partition.number, next),
-                    false,
-                    (ok, failure) -> due.add(partition));
+            after(partition, () -> readable(partition, next), false, (ok, failure) -> due.add(partition));
         } else if (page.nextOffset == offset) {
             readLater(partition, null);
         } else {
             due.add(partition);
         }
+    }
+
+    private CompletableFuture<Void> readable(Partition partition, long offset) {
+        if (!followed.contains(partition)) { // the last page has ended the client's reads
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> wait = partition.source.readable(partition.number, offset);
+        waits.put(partition, wait);
+        return wait;
     }
 
     private void failed(Partition partition, Refusal refusal) {

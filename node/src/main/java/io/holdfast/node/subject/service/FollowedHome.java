@@ -16,7 +16,6 @@ import io.holdfast.v1.StoredAt;
 import io.holdfast.v1.StoredRecord;
 import io.holdfast.v1.SubjectMessage;
 import io.holdfast.v1.TopicPartition;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +36,6 @@ final class FollowedHome implements LogFollower.ResponseSource {
     private final SubscribeResponses responses;
     private final HomeOrder order;
     private final Executor inOrder;
-    private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>();
     private TopicRow topic;
 
     /**
@@ -155,13 +153,7 @@ final class FollowedHome implements LogFollower.ResponseSource {
         if (released != null) {
             return released;
         }
-        CompletableFuture<Void> readable = ends.readable(partition(partition), offset);
-        waits.put(partition, readable);
-        return readable;
-    }
-
-    void stopWaiting() {
-        waits.values().forEach(wait -> wait.cancel(false));
+        return ends.readable(partition(partition), offset);
     }
 
     @Override

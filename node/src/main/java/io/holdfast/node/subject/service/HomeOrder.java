@@ -212,7 +212,7 @@ public final class HomeOrder {
     public @Nullable CompletableFuture<Void> released(GroupId partition, long offset) {
         release();
         Hold hold = holds.get(partition);
-        return hold != null && hold.record.offset == offset ? hold.released : null;
+        return hold != null && hold.record.offset == offset ? hold.released.copy() : null;
     }
 
     /** A subscriber passes the records of others without a read, so a timer checks too. */

@@ -101,7 +101,6 @@ final class StoredSubscriptionReader implements HomeOrder.Subscriber {
             FollowedHome home = all.next();
             if (!position.has(home.topic().getTopicId())) {
                 follower.remove(home);
-                home.stopWaiting();
                 all.remove();
             }
         }
@@ -253,6 +252,5 @@ final class StoredSubscriptionReader implements HomeOrder.Subscriber {
         isRunning = false;
         isStopped = true;
         follower.stop();
-        homes.values().forEach(FollowedHome::stopWaiting);
     }
 }

@@ -32,6 +32,7 @@ class LogFollowerTest implements LogFollower.ResponseSource {
     private final List<Integer> sent = new ArrayList<>();
     private final Deque<Runnable> steps = new ArrayDeque<>();
     private final MemoryShare share = MemoryShare.of(4 << 20);
+    private final List<CompletableFuture<Void>> waits = new ArrayList<>();
     private boolean isReady = true;
     private int reads;
     private int silentPartition = -1;
@@ -71,6 +72,21 @@ class LogFollowerTest implements LogFollower.ResponseSource {
 
         assertThat(failures).hasSize(1);
         assertThat(share.used()).isZero();
+    }
+
+    @Test
+    void shouldCancelTheWaitsOfPartitionsThatItNoLongerFollows() {
+        add(0, 1);
+        run();
+        assertThat(waits.get(0)).isNotDone();
+        follower.remove(this);
+        assertThat(waits.get(0)).isCancelled();
+
+        add(1, 1);
+        run();
+        follower.stop();
+
+        assertThat(waits).hasSize(2).allMatch(CompletableFuture::isCancelled);
     }
 
     @Test
@@ -196,7 +212,9 @@ class LogFollowerTest implements LogFollower.ResponseSource {
 
     @Override
     public CompletableFuture<Void> readable(int partition, long offset) {
-        return new CompletableFuture<>();
+        CompletableFuture<Void> wait = new CompletableFuture<>();
+        waits.add(wait);
+        return wait;
     }
 
     @Override

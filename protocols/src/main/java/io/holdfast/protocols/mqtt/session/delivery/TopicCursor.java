@@ -38,8 +38,6 @@ final class TopicCursor implements LogFollower.Source {
     private final Map<Integer, CompletableFuture<Long>> sleeps = new HashMap<>(2);
 
     /** By partition: the last wait at the log. */
-    private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>(2);
-
     private TopicRow topic;
 
     /** What takes the messages. */
@@ -216,9 +214,7 @@ final class TopicCursor implements LogFollower.Source {
             sleeps.put(partition, sleep);
             return sleep.thenAccept(woken -> {});
         }
-        CompletableFuture<Void> wait = logs.readable(topic, partition, offset);
-        waits.put(partition, wait);
-        return wait;
+        return logs.readable(topic, partition, offset);
     }
 
     @Override
@@ -235,6 +231,5 @@ final class TopicCursor implements LogFollower.Source {
                 ofPartition.forget(reader);
             }
         }
-        waits.values().forEach(wait -> wait.cancel(false));
     }
 }

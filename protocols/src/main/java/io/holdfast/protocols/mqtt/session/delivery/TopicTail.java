@@ -30,7 +30,6 @@ final class TopicTail implements LogFollower.Source {
     private final Executor inOrder;
     private final Map<Integer, PartitionTail> partitions = new ConcurrentHashMap<>();
     private final Map<Integer, Long> next = new HashMap<>();
-    private final Map<Integer, CompletableFuture<Void>> waits = new HashMap<>();
     private Map<Integer, Long> nextAtLastTrim = Map.of();
     private TopicRow topic;
 
@@ -139,9 +138,7 @@ final class TopicTail implements LogFollower.Source {
 
     @Override
     public CompletableFuture<Void> readable(int partition, long offset) {
-        CompletableFuture<Void> readable = logs.readable(topic, partition, offset);
-        waits.put(partition, readable);
-        return readable;
+        return logs.readable(topic, partition, offset);
     }
 
     @Override
@@ -155,7 +152,6 @@ final class TopicTail implements LogFollower.Source {
             follower.stop();
             follower = null;
         }
-        waits.values().forEach(wait -> wait.cancel(false));
         partitions.values().forEach(PartitionTail::close);
         partitions.clear();
         next.clear();
