@@ -13,6 +13,7 @@ import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.PayloadStore;
+import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.stream.ReplicaStream;
 import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
@@ -189,7 +190,9 @@ final class PartitionMachine extends GroupMachine {
 
     @Override
     protected boolean mayCheckpoint() {
-        if (table(StreamTable.TYPE).changedBytes() > ReplicaStream.CHANGED_BYTES_URGENT) {
+        long changedBytes = table(StreamTable.TYPE).changedBytes()
+                + table(ScheduleTable.TYPE).changedBytes();
+        if (changedBytes > ReplicaStream.CHANGED_BYTES_URGENT) {
             transfers.stopWaiting();
         }
         return transfers.isIdle(lastApplied().index(), followerEnds());

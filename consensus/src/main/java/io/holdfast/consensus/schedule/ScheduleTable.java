@@ -103,7 +103,8 @@ public final class ScheduleTable implements ReplicatedTable {
         return history.heapBytes();
     }
 
-    long changedBytes() {
+    /** The heap of the rows that wait for a checkpoint. Any thread. */
+    public long changedBytes() {
         return history.changedBytes();
     }
 
