@@ -22,7 +22,12 @@ public record PreparedRecord(LogRecord record) {
     private static final int FINGERPRINT_BYTES = 16;
 
     public static boolean isMarked(LogRecord record) {
-        return record.headers().stream().anyMatch(header -> header.name().equals(HeaderNames.PREPARED_BY));
+        for (RecordHeader header : record.headers()) {
+            if (header.name().equals(HeaderNames.PREPARED_BY)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** @param row begins with a batch of one record */

@@ -25,6 +25,14 @@ public final class PreparedRules {
         checkName("name a producer group", group);
     }
 
+    /** For a client's record that is not prepared. With the mark, its sender would expect it to wait for a decision. */
+    public static void checkUnmarked(LogRecord record) {
+        if (PreparedRecord.isMarked(record)) {
+            throw Refusal.invalid(
+                    "publish to a topic with prepared_by instead of the header " + HeaderNames.PREPARED_BY);
+        }
+    }
+
     static PreparedRecord check(LogRecord marked) {
         PreparedRecord record = new PreparedRecord(marked);
         checkGroup(record.group());

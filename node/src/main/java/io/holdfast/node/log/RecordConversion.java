@@ -2,7 +2,6 @@ package io.holdfast.node.log;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.schedule.PreparedRecord;
 import io.holdfast.consensus.subject.FoundRecord;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.SubjectNames;
@@ -50,8 +49,8 @@ public final class RecordConversion {
         LogRecord converted = convert(record, nowMs);
         if (!record.getPreparedBy().isEmpty()) {
             PreparedRules.check(converted);
-        } else if (record.getHeadersCount() > 0 && PreparedRecord.isMarked(converted)) {
-            throw Refusal.invalid("set prepared_by instead of the header " + HeaderNames.PREPARED_BY);
+        } else {
+            PreparedRules.checkUnmarked(converted);
         }
         return converted;
     }

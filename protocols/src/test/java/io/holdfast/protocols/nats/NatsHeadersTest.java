@@ -40,12 +40,6 @@ class NatsHeadersTest {
         assertThat(NatsHeaders.write(stored, HeaderSupport.NONE)).isNull();
     }
 
-    @Test
-    void shouldRefuseTheMarkOfAPreparedRecord() {
-        assertThatThrownBy(() -> parse("NATS/1.0\r\nholdfast-prepared-by: tills\r\n\r\n"))
-                .hasMessageContaining("cannot prepare");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"NATS/1.0\r\n\r\n", "NATS/1.0 503\r\n\r\n", "NATS/1.0\r\na:1\r\nb:\t 2\r\n\r\n"})
     void shouldPassOnTheSameBytes(String block) {

@@ -131,7 +131,7 @@ final class AwaitedMessages {
         router.queues(); // refuses while the node starts; deliver() would refuse a message that is stored already
         Destination destination = destinations.of(message.subject);
         boolean hasHome = destination.home() != null;
-        int bytes = destination.checkSize(hasHome ? message.stored : RecordSubjects.without(message.stored));
+        int bytes = destination.check(hasHome ? message.stored : RecordSubjects.without(message.stored));
         CompletableFuture<Void> turn =
                 destination.limited() == null ? AT_ONCE : router.rates.admitMessage(context, bytes);
         if (hasHome || !message.isOfCall()) {

@@ -62,11 +62,11 @@ public final class DurableMessages {
                 ? FallbackTopic.of(router.node.state().image())
                 : null;
         if (fallback == null) {
-            return destination.checkSize(stored);
+            return destination.check(stored);
         }
         MessageLimits limits =
                 MessageLimits.of(fallback.getConfig(), router.node.config().limits());
-        return new Destination(fallback, limits.recordBytes(), null).checkSize(stored);
+        return new Destination(fallback, limits.recordBytes(), null).check(stored);
     }
 
     /** Counts a checked message for the rate limits of the user. */

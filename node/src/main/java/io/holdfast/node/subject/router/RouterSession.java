@@ -82,7 +82,7 @@ public final class RouterSession implements PausableSender, AutoCloseable {
         LogRecord record = UserIdRules.apply(
                 RecordSubjects.without(message.record()), () -> contexts.get().principal());
         LogRecord stored = home == null ? record : RecordSubjects.with(record, subject, message.replyTo());
-        int bytes = destination.checkSize(stored);
+        int bytes = destination.check(stored);
         LiveMessage live = home == null && record == message.record()
                 ? message
                 : new LiveMessage(

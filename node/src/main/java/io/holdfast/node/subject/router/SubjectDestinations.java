@@ -5,6 +5,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.MessageLimits;
+import io.holdfast.node.log.PreparedRules;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Principal;
 import io.holdfast.record.LogRecord;
@@ -33,8 +34,9 @@ final class SubjectDestinations {
      */
     record Destination(
             @Nullable TopicRow home, int bytesMax, @Nullable Principal limited) {
-        /** Returns the size of a record. Refuses it if it is too large. */
-        int checkSize(LogRecord record) {
+        /** Returns the size of a record. Refuses it if it is too large, or marked as prepared. */
+        int check(LogRecord record) {
+            PreparedRules.checkUnmarked(record);
             long bytes = record.sizeInBytes();
             if (bytes > bytesMax) {
                 throw Refusal.of(

@@ -237,6 +237,18 @@ class RouterTest {
     }
 
     @Test
+    void shouldRefuseTheMarkOfAPreparedRecordFromAnyGateway() {
+        var marked = message("orders.eu", "1", new RecordHeader(HeaderNames.PREPARED_BY, new byte[1]));
+
+        assertRefused(ErrorReason.ERROR_REASON_INVALID_REQUEST, () -> session.publish(marked));
+        CompletableFuture<MessageResult> result = session.publishAwaited(marked.subject(), marked.record());
+        answerAll();
+
+        assertThat(result.getNow(null).getError().getMessage()).contains(HeaderNames.PREPARED_BY);
+        assertThat(inbox.values()).isEmpty();
+    }
+
+    @Test
     void shouldDeliverLiveMessagesAndRequestsWithoutAMajority() {
         scene.isCutOff = true;
         session.publish(message("news", "1"));

@@ -106,9 +106,6 @@ public final class NatsHeaders {
         byte[] nameBytes = line.substring(0, colon).getBytes(ISO_8859_1);
         byte[] value = line.substring(start).getBytes(ISO_8859_1);
         String name = new String(nameBytes, UTF_8);
-        if (name.equals(HeaderNames.PREPARED_BY)) {
-            throw Refusal.invalid("remove the header " + name + ": NATS cannot prepare records");
-        }
         headers.add(new RecordHeader(name.equals(MESSAGE_ID) ? HeaderNames.MESSAGE_ID : name, value));
         return fits(nameBytes, FITS_NAME) && fits(value, FITS_ASCII);
     }
