@@ -200,6 +200,17 @@ start_gateway() {
   servers=$(addresses "$1" "$2" "${4:-21400}")
 }
 
+# start_engines USUAL_PORT: starts $nodes nodes for each of $engines. Adds them to all_pids, and as ENGINE@ADDRESSES to clusters.
+start_engines() {
+  port=21400
+  for engine in $engines; do
+    say "starting $engine"
+    export HOLDFAST_PARTITIONS_ENGINE="$engine"
+    start_gateway '' "$1" "$engine" $port
+    all_pids=$all_pids,$pids clusters="$clusters $engine@$servers" port=$((port + 100))
+  done
+}
+
 # addresses PREFIX USUAL_PORT PORT
 addresses() { for i in $(seq "$nodes"); do echo "${1}127.0.0.1:$(($2 + $3 - 7410 + 10 * i))"; done | paste -sd, -; }
 

@@ -73,13 +73,8 @@ trap stop_all EXIT
 trap 'exit 1' INT TERM
 say "starting Pulsar"
 start_pulsar
-all_pids=$pulsar_pid clusters=pulsar@127.0.0.1:6650 nodes=1 port=21400
-for engine in $engines; do
-  say "starting $engine"
-  export HOLDFAST_PARTITIONS_ENGINE="$engine"
-  start_gateway '' 6650 "$engine" $port
-  all_pids=$all_pids,$pids clusters="$clusters $engine@$servers" port=$((port + 100))
-done
+all_pids=$pulsar_pid clusters=pulsar@127.0.0.1:6650 nodes=1
+start_engines 6650
 say "sending"
 "$java" -Xmx1g -XX:+UseParallelGC --add-opens=java.base/java.util.zip=ALL-UNNAMED -cp "$BENCH_CLASSPATH" io.holdfast.bench.peer.PulsarLoad \
   clusters="$clusters" pids="$all_pids" warm="${WARM_SECONDS:-120}" later-warm="${LATER_WARM_SECONDS:-20}" \

@@ -76,13 +76,8 @@ start_server names org.apache.rocketmq.namesrv.NamesrvStartup
 start_broker 0 SYNC_MASTER
 start_broker 1 SLAVE
 start_broker 2 SLAVE
-all_pids=$rocketmq_pids clusters=rocketmq@$name_server nodes=3 port=21400
-for engine in $engines; do
-  say "starting $engine"
-  export HOLDFAST_PARTITIONS_ENGINE="$engine"
-  start_gateway '' 9876 "$engine" $port
-  all_pids=$all_pids,$pids clusters="$clusters $engine@$servers" port=$((port + 100))
-done
+all_pids=$rocketmq_pids clusters=rocketmq@$name_server nodes=3
+start_engines 9876
 say "sending"
 "$java" -Xmx1g -XX:+UseParallelGC -Duser.home="$rocketmq/data" -cp "$BENCH_CLASSPATH" io.holdfast.bench.peer.RocketMqLoad \
   clusters="$clusters" pids="$all_pids" loads="${LOADS:-32x1 1x1 4x100}" warm="${WARM_SECONDS:-180}" \
