@@ -18,7 +18,8 @@ import java.util.Set;
 
 /**
  * Whether a reader's schema accepts all that a writer's does. This class takes references and combinations apart, until
- * two plain schemas remain. As in Confluent's registry, {@code oneOf} counts as {@code anyOf}. One thread.
+ * two plain schemas remain. As in Confluent's registry, an {@code anyOf} cannot become a {@code oneOf}, and the branches
+ * of a {@code oneOf} are assumed not to overlap. One thread.
  */
 final class JsonCompatibility {
     private static final List<String> UNIONS = List.of("anyOf", "oneOf");
@@ -51,6 +52,11 @@ final class JsonCompatibility {
         }
         if (reader.has("$ref") || writer.has("$ref")) {
             comparison.compare("", target(reader), target(writer));
+        } else if (isChoice(reader, "oneOf") && isChoice(writer, "anyOf")) {
+            if (!anyBranchReads(reader, writer)) {
+                comparison.report(
+                        "", "the reader's oneOf refuses a value that matches several branches of the writer's anyOf");
+            }
         } else if (isUnion(writer)) {
             branches(writer).forEach(branch -> comparison.compare("", reader, branch));
         } else if (isIntersection(reader)) {
@@ -70,6 +76,10 @@ final class JsonCompatibility {
 
     private static boolean isUnion(JsonNode schema) {
         return schema.size() == 1 && UNIONS.stream().anyMatch(schema::has);
+    }
+
+    private static boolean isChoice(JsonNode schema, String keyword) {
+        return isUnion(schema) && schema.path(keyword).size() > 1;
     }
 
     private static JsonNode branches(JsonNode union) {

@@ -14,9 +14,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Translates between records and Protobuf's JSON mapping. The indexes lead from the file to the message.
@@ -33,10 +36,6 @@ final class ProtoRecords {
 
     /** An escaped backslash, or a character that the library escapes for HTML. */
     private static final Pattern HTML_ESCAPE = Pattern.compile("\\\\(?:\\\\|u00(26|27|3c|3d|3e))");
-
-    private static final Predicate<Descriptor> ALL_TYPES = type -> true;
-    private static final Predicate<Descriptor> DECLARED_TYPES =
-            type -> !type.getOptions().getMapEntry();
 
     private ProtoRecords() {}
 
@@ -59,45 +58,73 @@ final class ProtoRecords {
                         escape.group(1) == null ? "$0" : Character.toString(Integer.parseInt(escape.group(1), 16)));
     }
 
-    /** Serializers disagree on whether the entry of a map has an index. It has one, unless only the other message fits the bytes. */
     private static DynamicMessage parse(FileDescriptor file, ByteBuffer payload) throws IOException {
-        for (Predicate<Descriptor> hasIndex : List.of(ALL_TYPES, DECLARED_TYPES)) {
-            try {
-                DynamicMessage message = parse(file, payload, hasIndex);
-                if (DECLARED_TYPES.test(message.getDescriptorForType())
-                        && message.getUnknownFields().asMap().isEmpty()) {
-                    return message;
-                }
-            } catch (IOException e) {
-                // The last attempt reports it.
-            }
+        CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+        List<Descriptor> types = readTypes(file, in);
+        ByteBuffer bytes = payload.slice().position(in.getTotalBytesRead());
+        if (types.size() == 1) {
+            return parse(types.get(0), bytes);
         }
-        DynamicMessage message = parse(file, payload, ALL_TYPES);
-        return DECLARED_TYPES.test(message.getDescriptorForType()) ? message : parse(file, payload, DECLARED_TYPES);
+        List<DynamicMessage> fitting = types.stream()
+                .flatMap(type -> parseExactly(type, bytes).stream())
+                .toList();
+        if (fitting.size() != 1) {
+            throw new IOException("its indexes can mean " + types.get(0).getFullName() + " or "
+                    + types.get(1).getFullName() + ": declare nested messages before maps, or at the top level");
+        }
+        return fitting.get(0);
     }
 
-    private static DynamicMessage parse(FileDescriptor file, ByteBuffer payload, Predicate<Descriptor> hasIndex)
-            throws IOException {
-        CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
+    private static DynamicMessage parse(Descriptor type, ByteBuffer bytes) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(bytes.slice());
         in.setRecursionLimit(DEPTH_MAX);
-        int count = in.readSInt32();
-        if (count < 0) {
-            throw new IOException("it does not begin with message indexes");
-        }
-        Descriptor type = at(file.getMessageTypes(), count == 0 ? 0 : in.readSInt32());
-        for (int i = 1; i < count; i++) {
-            type = at(type.getNestedTypes().stream().filter(hasIndex).toList(), in.readSInt32());
-        }
         DynamicMessage message = DynamicMessage.parseFrom(type, in);
         in.checkLastTagWas(0);
         return message;
     }
 
-    private static Descriptor at(List<Descriptor> types, int index) throws IOException {
-        if (index < 0 || index >= types.size()) {
-            throw new IOException("the schema has no message with the index " + index);
+    private static Optional<DynamicMessage> parseExactly(Descriptor type, ByteBuffer bytes) {
+        try {
+            return Optional.of(parse(type, bytes))
+                    .filter(message -> message.getUnknownFields().asMap().isEmpty());
+        } catch (IOException e) {
+            return Optional.empty();
         }
-        return types.get(index);
+    }
+
+    /** One or two messages, because serializers disagree on whether the entry of a map has an index. */
+    private static List<Descriptor> readTypes(FileDescriptor file, CodedInputStream in) throws IOException {
+        int count = in.readSInt32();
+        if (count < 0 || count > SchemaLimits.DEPTH_MAX) {
+            throw new IOException("it does not begin with message indexes");
+        }
+        int[] indexes = new int[Math.max(1, count)];
+        for (int i = 0; i < count; i++) {
+            indexes[i] = in.readSInt32();
+        }
+        Predicate<Descriptor> isDeclared = type -> !type.getOptions().getMapEntry();
+        List<Descriptor> types = Stream.of(find(file, indexes, type -> true), find(file, indexes, isDeclared))
+                .flatMap(Optional::stream)
+                .filter(isDeclared)
+                .distinct()
+                .toList();
+        if (types.isEmpty()) {
+            throw new IOException("the schema has no message with the indexes " + Arrays.toString(indexes));
+        }
+        return types;
+    }
+
+    private static Optional<Descriptor> find(FileDescriptor file, int[] indexes, Predicate<Descriptor> hasIndex) {
+        List<Descriptor> types = file.getMessageTypes();
+        Descriptor found = null;
+        for (int index : indexes) {
+            if (index < 0 || index >= types.size()) {
+                return Optional.empty();
+            }
+            found = types.get(index);
+            types = found.getNestedTypes().stream().filter(hasIndex).toList();
+        }
+        return Optional.ofNullable(found);
     }
 
     static byte[] encode(Descriptor type, String json) {

@@ -81,6 +81,16 @@ class JsonSchemaTest {
     }
 
     @Test
+    void shouldNotTakeOneOfForAnyOf() {
+        String any = "{'anyOf':[{'minimum':1},{'maximum':2}]}";
+        String nested = "{'oneOf':[{'type':'null'}," + any + "]}";
+
+        narrows(any, any.replace("anyOf", "oneOf"), "", "several branches");
+        same(nested, nested);
+        same("{'anyOf':[{'type':'null'}]}", "{'oneOf':[{'type':'null'}]}");
+    }
+
+    @Test
     void shouldCompareAcrossDrafts() {
         same("{" + DRAFT_4 + "'maximum':1,'exclusiveMaximum':true}", "{'exclusiveMaximum':1}");
         same(

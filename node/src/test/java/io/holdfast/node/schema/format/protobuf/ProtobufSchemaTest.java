@@ -191,6 +191,16 @@ class ProtobufSchemaTest {
     }
 
     @Test
+    void shouldNotGuessBetweenTwoNestedMessages() {
+        String nested = "message B { int32 paid = 1; } message C { int32 owed = 1; }";
+        String map = "map<string, string> m = 1;";
+        ByteBuffer second = ByteBuffer.wrap(new byte[] {4, 0, 2, 8, 5});
+
+        refused(() -> proto3("message A {" + map + nested + "}").decode(second), "A.B or A.C");
+        assertThat(proto3("message A {" + nested + map + "}").decode(second)).isEqualTo("{\"owed\":5}");
+    }
+
+    @Test
     void shouldRefuseBadRecords() throws IOException {
         ParsedSchema schema = parse(source("order.proto"));
 
