@@ -60,7 +60,11 @@ public final class SchemaServices implements AutoCloseable {
         long cacheBytes = memory.bytesMax() / MEMORY_PARTS;
         log = new SchemaLog(node, api);
         store = new SchemaStore(log, memory, ThreadPools.untilStopped(node.executor()));
-        writer = new SchemaWriter(store, memory.bytesMax() - cacheBytes);
+        writer = new SchemaWriter(
+                store,
+                new SchemaQuota(
+                        memory.bytesMax() - cacheBytes,
+                        user -> node.access().may(user, Need.cluster(Action.ACTION_ALTER))));
         parser = new ParsedSchemas(memory, cacheBytes);
         ids = new SchemaIds(
                 () -> SchemaIds.identity(node.state()), () -> SchemaIds.hasForeignRecords(node.state()), new Random());

@@ -16,6 +16,7 @@ import io.holdfast.v1.PublishResponse;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
+import io.holdfast.v1.StoredRecord;
 import io.holdfast.v1.TopicPartition;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SchemaStore {
     private static final int READ_BYTES = 1 << 20;
+
+    /** With more changes than this, a node builds a new table. For that it need not keep the removals, whose number has no limit. */
+    private static final int CHANGES_MAX = 10_000;
 
     private final Log log;
     private final MemoryShare memory;
@@ -130,12 +134,20 @@ final class SchemaStore {
                             // The metadata can tell of a recovery later than the log does.
                             long end = target.table.end();
                             boolean mayHaveLostRecords = end > 0 && SchemaTopic.isSkip(end, page.getHighWatermark());
-                            if (mayHaveLostRecords || !target.lineage.equals(Lineage.of(log.topic()))) {
+                            boolean isInUse = target.equals(loaded);
+                            if (mayHaveLostRecords
+                                    || (isInUse && lastByKey.size() > CHANGES_MAX)
+                                    || !target.lineage.equals(Lineage.of(log.topic()))) {
                                 return load();
                             }
-                            page.getRecordsList()
-                                    .forEach(stored ->
-                                            lastByKey.put(stored.getRecord().getKey(), RegistryRecords.decode(stored)));
+                            for (StoredRecord stored : page.getRecordsList()) {
+                                RegistryRecord record = RegistryRecords.decode(stored);
+                                if (isInUse || !RegistryRecords.isRemoval(record)) {
+                                    lastByKey.put(stored.getRecord().getKey(), record);
+                                } else {
+                                    lastByKey.remove(stored.getRecord().getKey());
+                                }
+                            }
                             if (page.getNextOffset() < page.getHighWatermark()) {
                                 return readOn(target, page.getNextOffset(), lastByKey);
                             }

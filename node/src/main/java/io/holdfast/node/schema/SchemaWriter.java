@@ -17,11 +17,11 @@ import java.util.function.Function;
 final class SchemaWriter {
 
     private final SchemaStore store;
-    private final long tableBytesMax;
+    private final SchemaQuota quota;
 
-    SchemaWriter(SchemaStore store, long tableBytesMax) {
+    SchemaWriter(SchemaStore store, SchemaQuota quota) {
         this.store = store;
-        this.tableBytesMax = tableBytesMax;
+        this.quota = quota;
     }
 
     /** The store must have read to the end since the request arrived: only an append notices that the table is old. */
@@ -33,12 +33,16 @@ final class SchemaWriter {
             long end = loaded.table().end();
             long offset = end;
             SchemaChange<R> change = rule.apply(loaded.table());
-            checkRoom(loaded.table(), change.records());
+            long tableBytes = loaded.table().heapBytes();
+            long growth =
+                    change.records().stream().mapToLong(loaded.table()::growth).sum();
+            quota.check(context.principal(), tableBytes, growth);
             try {
                 for (List<RegistryRecord> batch : Lists.partition(change.records(), SchemaTopic.BATCH_ROWS_MAX)) {
                     await(store.append(loaded, offset, batch));
                     offset += batch.size();
                 }
+                quota.count(context.principal(), tableBytes, growth);
                 return change.response();
             } catch (Refusal e) {
                 if (offset != end) {
@@ -49,16 +53,6 @@ final class SchemaWriter {
                 }
             }
             loaded = await(store.current());
-        }
-    }
-
-    private void checkRoom(SchemaTable table, List<RegistryRecord> records) {
-        long growth = records.stream().mapToLong(table::growth).sum();
-        if (growth > 0 && table.heapBytes() + growth > tableBytesMax) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
-                    "delete schemas permanently, or give the nodes a larger heap: the schema registry has reached its "
-                            + tableBytesMax + " bytes of memory");
         }
     }
 

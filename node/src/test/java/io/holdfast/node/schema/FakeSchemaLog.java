@@ -23,6 +23,9 @@ import java.util.concurrent.CompletableFuture;
 final class FakeSchemaLog implements SchemaStore.Log {
     private static final int PAGE_RECORDS = 25;
 
+    /** Without threads, each page takes room on the stack. */
+    private static final int PAGES_MAX = 40;
+
     private final NavigableMap<Long, Record> records = new TreeMap<>();
     private long topicId = 1;
     private long end;
@@ -80,7 +83,7 @@ final class FakeSchemaLog implements SchemaStore.Log {
         ReadResponse.Builder page =
                 ReadResponse.newBuilder().setHighWatermark(end).setNextOffset(end);
         records.tailMap(request.getStart().getOffset()).entrySet().stream()
-                .limit(PAGE_RECORDS)
+                .limit(Math.max(PAGE_RECORDS, records.size() / PAGES_MAX))
                 .forEach(one -> page.setNextOffset(one.getKey() + 1)
                         .addRecordsBuilder()
                         .setOffset(one.getKey())

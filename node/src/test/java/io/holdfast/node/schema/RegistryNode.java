@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DeleteSchemasRequest;
 import io.holdfast.v1.ErrorReason;
@@ -33,6 +35,7 @@ final class RegistryNode implements SchemaRights {
     final Set<String> hidden = new HashSet<>();
     final MemoryShare memory = MemoryShare.of(1 << 30);
     final SchemaStore store;
+    Principal user = Principal.ofNode(1);
 
     private final SchemaWriter writer;
     private final ParsedSchemas parser = new ParsedSchemas(MemoryShare.of(1 << 20), 1 << 20);
@@ -44,7 +47,7 @@ final class RegistryNode implements SchemaRights {
 
     RegistryNode(FakeSchemaLog log, long bytesMax) {
         store = new SchemaStore(log, memory, Runnable::run);
-        writer = new SchemaWriter(store, bytesMax);
+        writer = new SchemaWriter(store, new SchemaQuota(bytesMax, Principal::isNode));
     }
 
     /** Avro with single quotes. Each reference is to the latest version of the subject with its name. */
@@ -74,7 +77,7 @@ final class RegistryNode implements SchemaRights {
     }
 
     <R> R write(Function<SchemaTable, SchemaChange<R>> rule) {
-        return writer.write(RequestContext.ofNode(1), rule);
+        return writer.write(RequestContext.ofNode(1).as(Caller.proven(user)), rule);
     }
 
     SchemaVersion register(String subject, SchemaDefinition definition) {

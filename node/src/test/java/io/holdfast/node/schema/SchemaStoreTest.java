@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.internal.v1.SchemaRow;
+import io.holdfast.node.request.Principal;
 import io.holdfast.v1.ListSchemasRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.SchemaDefinition;
 import io.holdfast.v1.SchemaError;
+import io.holdfast.v1.SchemaSettings;
 import io.holdfast.v1.SchemaVersion;
 import java.util.HashMap;
 import java.util.List;
@@ -109,6 +111,39 @@ class SchemaStoreTest {
         small.purge("a");
 
         assertThat(small.register("b", numbered(1)).getId()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldKeepRoomForOtherUsers() {
+        for (boolean deletes : List.of(false, true)) { // a deleted schema still takes memory
+            RegistryNode small = new RegistryNode(new FakeSchemaLog(), 200_000);
+            small.user = Principal.ofUser("greedy");
+
+            assertThatThrownBy(() -> IntStream.range(1, 1_000).forEach(number -> {
+                        small.register("a", numbered(number));
+                        if (deletes) {
+                            small.purge("a");
+                        }
+                    }))
+                    .hasMessageContaining("for other users");
+
+            small.user = Principal.ofUser("modest");
+            assertThat(small.register("b", numbered(0)).getVersion()).isOne();
+        }
+    }
+
+    @Test
+    void shouldBuildANewTableInsteadOfCollectingManyChanges() {
+        node.register("a", numbered(1));
+        SchemaTable old = node.current().table();
+        other.purge("a");
+        IntStream.range(0, 11_000)
+                .forEach(number -> log.add(
+                        RegistryRecords.encode(RegistryRecords.of("s" + number, SchemaSettings.getDefaultInstance()))));
+
+        assertThat(node.current().table()).isNotSameAs(old);
+        assertThat(node.current().table().versions("a")).isEmpty();
+        assertThat(node.register("b", numbered(2)).getId()).isEqualTo(2);
     }
 
     @Test
