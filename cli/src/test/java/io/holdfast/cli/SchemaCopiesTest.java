@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.holdfast.cli.mirror.SteppedMirror;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
@@ -23,11 +24,13 @@ import io.holdfast.client.SchemaMode;
 import io.holdfast.client.SchemaSettings;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.client.Transaction;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
 import io.holdfast.node.Node;
+import io.holdfast.v1.RetainedMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -200,6 +203,23 @@ class SchemaCopiesTest {
     }
 
     @Test
+    void shouldLetNoTransactionWriteToTheTopic() {
+        long end = main.end(NAME);
+
+        try (Producer producer = main.client.newTransactionalProducer("shop");
+                Transaction transaction = producer.beginTransaction()) {
+            assertThatThrownBy(() -> transaction
+                            .send(ProducerRecord.of(NAME, new byte[1], new byte[1]))
+                            .join())
+                    .hasMessageContaining(SchemaTopic.RESERVED);
+            assertThat(main.register("b")).isEqualTo(2);
+        }
+
+        assertThat(main.register("c")).isEqualTo(3);
+        assertThat(main.end(NAME)).as("two schemas and their versions").isEqualTo(end + 4);
+    }
+
+    @Test
     void shouldMergeNoRowThatChangesAMeaning() {
         Map.of(
                         "id 1",
@@ -262,6 +282,7 @@ class SchemaCopiesTest {
     void shouldMergeALaterBackupIntoTheRestoreOfAnEarlierOne() {
         main.run(0, "backup create " + folder);
         int lost = main.register("b");
+        standby.client.topics().create(NAME + "-restored", 1, 1);
         standby.run(0, "backup restore " + folder);
         int own = standby.register("c");
         assertThat(own).isGreaterThan(JUMP);
@@ -349,6 +370,29 @@ class SchemaCopiesTest {
             standby.catchUp(main, "*");
             mirror.stepGate();
             assertThat(mirror.admittedScheduled("orders")).isOne();
+        }
+    }
+
+    @Test
+    void shouldMirrorNoMessageBeforeTheFirstSchemaOfItsSource() throws Exception {
+        new StoredSchemas(main.client).deleteRegistry();
+        try (SteppedMirror mirror = standby.mirrorOf(main, "orders")) {
+            mirror.stepGate();
+            main.register("first");
+            main.send("orders");
+            RetainedMessage.Builder retained = RetainedMessage.newBuilder();
+            retained.getRecordBuilder().setSubject("doors.front").setValue(ByteString.copyFromUtf8("open"));
+            main.client.backups().restoreRetained(List.of(retained.build().toByteArray()));
+
+            assertThat(mirror.admittedEnd("orders")).isOne();
+            assertThatThrownBy(mirror::admittedRetained).hasMessageContaining("wait for their schemas");
+
+            mirror.stepGate();
+
+            assertThat(mirror.admittedEnd("orders")).isEqualTo(2);
+            assertThat(mirror.admittedRetained()).isOne();
+        } finally {
+            main.client.retained().delete("doors.front");
         }
     }
 

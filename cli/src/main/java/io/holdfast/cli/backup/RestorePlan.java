@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +160,7 @@ final class RestorePlan {
 
     /** A plan is checked as the creation of a topic by a client, which cannot choose the registry's name. */
     private static String creatable(String name) {
-        return name.equals(SchemaTopic.NAME) ? name + "-restored" : name;
+        return name.equals(SchemaTopic.NAME) ? name + "-" + UUID.randomUUID() : name;
     }
 
     private TopicConfig validate(String name, TopicConfig config) {

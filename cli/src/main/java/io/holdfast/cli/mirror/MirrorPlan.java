@@ -8,7 +8,6 @@ import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;
-import io.holdfast.consensus.metadata.SchemaTopic;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -62,7 +61,7 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
 
     private boolean printSchemas() {
         HoldfastClient other = source.client();
-        if (other == null || !choice.needsSchemas() || choice.includes(SchemaTopic.NAME)) {
+        if (other == null || !choice.mergesSchemas()) {
             return true;
         }
         try {

@@ -28,7 +28,10 @@ final class SchemaGate {
     private static final Duration CHECK_EVERY = Duration.ofMillis(50);
 
     private final HoldfastClient target;
+
+    /** Null if no schemas are copied. */
     private final @Nullable HoldfastClient source;
+
     private final TopicChoice choice;
     private final SchemaCopy merged = new SchemaCopy();
     private @Nullable Look awaited;
@@ -41,13 +44,13 @@ final class SchemaGate {
 
     SchemaGate(HoldfastClient target, MirrorSource source, TopicChoice choice) {
         this.target = target;
-        this.source = source.client();
+        this.source = choice.needsSchemas() ? source.client() : null;
         this.choice = choice;
     }
 
     /** Merges the source's schemas into the target's registry, unless that is a mirror. Throws if the target refuses them. */
     void step(DescribedTopics sources, DescribedTopics targets) {
-        if (source == null || !choice.needsSchemas()) {
+        if (source == null) {
             return;
         }
         Look now = new Look(ends(sources), RegistryEnd.of(source));
@@ -55,7 +58,7 @@ final class SchemaGate {
                 .filter(to -> isMirror(sources, to))
                 .map(MirroredTopic::name)
                 .collect(Collectors.toSet()));
-        long copied = choice.includes(SchemaTopic.NAME) ? mirrored(sources, targets) : merge(source, now.registry);
+        long copied = choice.mergesSchemas() ? merge(source, now.registry) : mirrored(sources, targets);
         isBehind = copied < now.registry.offset();
         if (!isBehind) {
             passed = now;
@@ -105,7 +108,7 @@ final class SchemaGate {
 
     /** Waits until the target has the schemas that the source has now, or throws. */
     void awaitCopied(Duration patience) {
-        if (source == null || !choice.needsSchemas()) {
+        if (source == null) {
             return;
         }
         RegistryEnd needed = RegistryEnd.of(source);
@@ -127,7 +130,6 @@ final class SchemaGate {
     /** The parts of these chunks that may pass. The rest must be read again. */
     List<Chunk> admit(List<Chunk> chunks) {
         if (source == null
-                || !choice.needsSchemas()
                 || chunks.stream().allMatch(one -> one.batches().isEmpty() || one.next() <= passedEnd(one.partition()))
                 || hasNoNewSchemas(source)) {
             return chunks;
@@ -139,6 +141,7 @@ final class SchemaGate {
                 .toList();
     }
 
+    /** Also asks a source that had no registry, because the first registration creates one. */
     private boolean hasNoNewSchemas(HoldfastClient from) {
         try {
             return !isBehind && passed.registry.isCurrentIn(from);

@@ -28,7 +28,7 @@ final class TopicChoice {
     @Option(names = "--except", paramLabel = "TOPIC", description = "Leave out these topics. Can be repeated.")
     List<String> exceptions = List.of();
 
-    private volatile boolean mergesSchemas;
+    private volatile boolean hasOwnRegistry;
 
     /** Whether what belongs to no topic is chosen too. */
     boolean isWhole() {
@@ -55,9 +55,14 @@ final class TopicChoice {
         return !matches(exceptions, SchemaTopic.NAME);
     }
 
+    /** Whether the target's registry gets the schemas that it lacks, instead of being a mirror. */
+    boolean mergesSchemas() {
+        return needsSchemas() && !includes(SchemaTopic.NAME);
+    }
+
     /** A registry that takes registrations is no mirror, so a pattern leaves out its topic. It gets the schemas that it lacks instead. */
     void leaveOutOwnRegistry(List<MirrorStatus> ofTarget) {
-        mergesSchemas = ofTarget.stream().anyMatch(one -> SchemaCopy.isRegistry(one.topic()) && !one.isReadOnly());
+        hasOwnRegistry = ofTarget.stream().anyMatch(one -> SchemaCopy.isRegistry(one.topic()) && !one.isReadOnly());
     }
 
     boolean includes(String topic) {
@@ -86,13 +91,13 @@ final class TopicChoice {
     private boolean isExcluded(String topic) {
         return matches(exceptions, topic)
                 || (matches(INTERNAL, topic) && !patterns.contains(topic))
-                || (mergesSchemas && topic.equals(SchemaTopic.NAME));
+                || (hasOwnRegistry && topic.equals(SchemaTopic.NAME));
     }
 
     /** The patterns that match none of these topics. */
     List<String> unmatched(Collection<String> topics) {
         return patterns.stream()
-                .filter(pattern -> !(mergesSchemas && pattern.equals(SchemaTopic.NAME)))
+                .filter(pattern -> !(hasOwnRegistry && pattern.equals(SchemaTopic.NAME)))
                 .filter(pattern -> topics.stream().noneMatch(topic -> matches(List.of(pattern), topic)))
                 .toList();
     }

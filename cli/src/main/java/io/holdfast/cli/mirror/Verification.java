@@ -12,7 +12,6 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
-import io.holdfast.consensus.metadata.SchemaTopic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +102,7 @@ record Verification(Sides sides, Duration patience) {
 
     private void compareMergedSchemas(Mismatches found) {
         HoldfastClient source = sides.source().client();
-        if (source == null || !sides.choice().needsSchemas() || sides.choice().includes(SchemaTopic.NAME)) {
+        if (source == null || !sides.choice().mergesSchemas()) {
             return;
         }
         try {

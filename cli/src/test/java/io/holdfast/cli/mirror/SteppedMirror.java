@@ -46,10 +46,18 @@ public final class SteppedMirror implements AutoCloseable {
 
     /** How many scheduled records could be copied now. Throws if they wait. */
     public int admittedScheduled(String topic) {
-        return new SourceState(target, source, choice, new Notes(), () -> gate.awaitCopied(Duration.ZERO))
-                .scheduled(source.client().mirrors().describe(topic))
+        return state().scheduled(source.client().mirrors().describe(topic))
                 .toList()
                 .size();
+    }
+
+    /** The same for retained messages. */
+    public int admittedRetained() {
+        return state().retained().toList().size();
+    }
+
+    private SourceState state() {
+        return new SourceState(target, source, choice, new Notes(), () -> gate.awaitCopied(Duration.ZERO));
     }
 
     @Override
