@@ -26,6 +26,7 @@ import io.holdfast.v1.ProduceResult;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.Start;
+import io.holdfast.v1.WriteOutcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,6 +181,43 @@ class ProduceAndFollowIT extends HealthyCluster {
                         ErrorReason.ERROR_REASON_INVALID_BATCH,
                         ErrorReason.ERROR_REASON_INVALID_REQUEST);
         assertThat(stored("mixed")).containsExactly("k:first", "k:last");
+    }
+
+    @Test
+    void shouldRefuseOnlyTheBadRecordOfARetry() {
+        RecordProducer producer = create("again", partitions(1).subjects("again.>"));
+        Record good = record("k:good").toBuilder().setSubject("again.a").build();
+
+        for (Record.Builder bad : List.of(
+                record("k:" + "x".repeat(1 << 20)).toBuilder(),
+                good.toBuilder().setSubject("other"),
+                good.toBuilder().setPriority(10),
+                good.toBuilder().setDeliverAt(Timestamps.MAX_VALUE))) {
+            List<ProduceResult> results = producer.accept(producer.retry(2, producer.next(List.of(good, bad.build()))));
+
+            assertThat(results.get(0).getSendAgain()).isTrue();
+            assertThat(results.get(1).getError().getOutcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED);
+        }
+        producer.store(List.of(good));
+        assertThat(stored("again")).containsExactly("k:good");
+    }
+
+    @Test
+    void shouldKeepTheAnswerOfARetryTrueWhileTheLimitChanges() {
+        RecordProducer producer = create("changed", partitions(1).maxMessageBytes(2_048));
+        List<Record> records = records(List.of("k:" + "x".repeat(3_000), "k:small"));
+        ProduceRequest late = producer.next(records);
+        assertThat(producer.retry(1, late).getResults(1).getSendAgain()).isTrue();
+
+        client.topics().update("changed", config -> config.maxMessageBytes(8_192));
+        assertThat(producer.accept(producer.call(1, late))).allMatch(ProduceResult::getSendAgain);
+        ProduceRequest request = producer.next(records);
+        producer.retry(1, request);
+        client.topics().update("changed", config -> config.maxMessageBytes(2_048));
+
+        assertThat(producer.retry(1, request).getResultsList())
+                .allMatch(one -> one.getError().getOutcome() == WriteOutcome.WRITE_OUTCOME_UNKNOWN);
+        assertThat(stored("changed")).hasSize(2);
     }
 
     @Test

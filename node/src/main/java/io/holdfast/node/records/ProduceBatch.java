@@ -67,7 +67,8 @@ final class ProduceBatch {
         int keyless = keys.partition(Longs.toByteArray(token.getProducerId() + request.getSequence()));
         Map<Integer, ProduceBatch> batches = new TreeMap<>();
         for (int i = 0; i < records.size(); i++) {
-            byte[] key = RecordPublisher.placingKey(request.getRecords(i));
+            byte[] own = records.get(i).key();
+            byte[] key = own != null ? own : RecordPublisher.placingKey(request.getRecords(i));
             batches.computeIfAbsent(
                             key == null ? keyless : keys.partition(key),
                             p -> new ProduceBatch(topic, p, token, request))

@@ -12,6 +12,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Operation;
+import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.WallClock;
@@ -20,7 +21,9 @@ import io.holdfast.v1.ProduceRequest;
 import io.holdfast.v1.ProduceResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -102,13 +105,10 @@ final class ProduceOperation implements Operation<ProduceRequest, ProduceRespons
     private CompletableFuture<ProducerToken> store(
             RequestContext context, ProduceRequest request, ProducerToken token, ProduceResults results) {
         TopicRow topic = node.state().topic(request.getTopic(), token.getTopicId());
-        List<LogRecord> records = checked(context, topic, request, results);
+        List<LogRecord> records = checked(topic, new TokenRules(topic.getName(), token), request, results);
         boolean isLimitLower = !request.getIsRetry() && tokens.batchBytesMax(topic) < token.getBatchBytesMax();
         if (records.size() < request.getRecordsCount() || isLimitLower) {
-            // Another attempt may judge the records differently, so this one must not make batches of the remaining
-            // ones.
-            results.sendNothing(Refusal.invalid(
-                    "check whether the record is stored: the topic refuses another record of its repeated request"));
+            // Another attempt may judge the records differently, so this one must not make batches of the others.
             return tokens.next(token, request.getSequence());
         }
         List<ProduceBatch> batches = ProduceBatch.divide(topic, token, request, records);
@@ -131,20 +131,27 @@ final class ProduceOperation implements Operation<ProduceRequest, ProduceRespons
                 .thenCompose(ok -> tokens.next(token, request.getSequence()));
     }
 
-    /** The valid records. The leader would refuse the whole batch of an invalid one. */
-    private List<LogRecord> checked(
-            RequestContext context, TopicRow topic, ProduceRequest request, ProduceResults results) {
+    /** The records that both the topic and the token permit. The leader would refuse the whole batch of an invalid one. */
+    private List<LogRecord> checked(TopicRow topic, TokenRules rules, ProduceRequest request, ProduceResults results) {
         long nowMs = WallClock.millis();
         List<LogRecord> records = new ArrayList<>(request.getRecordsCount());
+        Map<Integer, Refusal> invalid = new HashMap<>();
+        boolean othersMaySend = true;
         for (int i = 0; i < request.getRecordsCount(); i++) {
             try {
                 LogRecord record = RecordConversion.toLog(request.getRecords(i), nowMs);
-                log.appends().checkRecord(topic, context.principal(), record);
-                records.add(record);
-            } catch (Refusal invalid) {
-                results.refuse(i, invalid);
+                log.appends().checkRecord(topic, Principal.ANONYMOUS, record); // tokens have the limit of clients
+                if (rules.permits(record)) {
+                    records.add(record);
+                } else {
+                    othersMaySend = false;
+                }
+            } catch (Refusal why) {
+                invalid.put(i, why);
+                othersMaySend = othersMaySend && rules.mayPermit(request.getRecords(i), nowMs);
             }
         }
+        results.refuse(invalid, othersMaySend);
         return records;
     }
 }

@@ -13,6 +13,7 @@ import io.holdfast.v1.WriteOutcome;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,14 +40,25 @@ final class ProduceResults {
         Arrays.fill(results, SEND_AGAIN);
     }
 
-    void refuse(int place, Refusal why) {
-        results[place] = refused(why);
+    /**
+     * Takes the invalid records, by their places. If there is one, this attempt sends nothing.
+     *
+     * @param othersMaySend whether another attempt may find all records valid
+     */
+    void refuse(Map<Integer, Refusal> invalid, boolean othersMaySend) {
+        invalid.forEach((place, why) -> results[place] = othersMaySend ? refused(why) : error(why));
+        if (othersMaySend && !invalid.isEmpty()) {
+            sendNothing(Refusal.invalid(
+                    "check whether the record is stored: the topic refuses another record of its repeated request"));
+        }
     }
 
     private ProduceResult refused(Refusal why) {
-        return ProduceResult.newBuilder()
-                .setError(Errors.item(isRetry ? why.withUnknownOutcome() : why))
-                .build();
+        return error(isRetry ? why.withUnknownOutcome() : why);
+    }
+
+    private static ProduceResult error(Refusal why) {
+        return ProduceResult.newBuilder().setError(Errors.item(why)).build();
     }
 
     /** For an attempt that sends no batch, and so cannot learn what an earlier one has stored. */

@@ -32,6 +32,7 @@ final class ProducerTokens {
             ProducerToken token = ProducerToken.parseFrom(bytes);
             if (token.getProducerId() <= 0
                     || token.getKeysVersionsCount() == 0
+                    || token.getSubjectsCount() > TokenRules.SUBJECTS_MAX
                     || token.getSplittingList().contains(0)) {
                 throw notAToken();
             }
@@ -87,6 +88,10 @@ final class ProducerTokens {
         ProducerToken.Builder token = ProducerToken.newBuilder()
                 .setClusterId(node.state().publicClusterId())
                 .setTopicId(topic.getTopicId())
+                .setRecordBytesMax(
+                        MessageLimits.of(topic.getConfig(), node.config().limits())
+                                .recordBytes())
+                .addAllSubjects(TokenRules.subjectsOf(topic))
                 .setBatchBytesMax(batchBytesMax(topic));
         for (int p = 0; p < topic.getAssignmentsCount(); p++) {
             token.addKeysVersions(topic.getAssignments(p).getKeysVersion());
