@@ -7,17 +7,24 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.rabbitmq.client.Channel;
 import io.holdfast.chaos.workload.JmsLibrary;
+import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.DeclaredQueue;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
+import io.holdfast.client.Position;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.SeekTarget;
+import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.RecordHeader;
+import io.holdfast.v1.ConsumeOpen;
+import io.holdfast.v1.ConsumeRequest;
+import io.holdfast.v1.RecordServiceGrpc;
 import io.nats.client.impl.Headers;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -176,6 +183,39 @@ class SharedNamespaceIT extends TenantConnections {
         amqp(ann, "/").queueDeclare(queue, false, true, false, null);
 
         assertDenied(amqp(bob, "/"), List.of(on -> publish(on, "", queue, Map.of(), "forged")));
+    }
+
+    @Test
+    void shouldNotDeliverTheDeadLettersOfAnotherUserThroughAPrefix() throws Exception {
+        String queue = "jms-subscription:" + ann;
+        String letters = DeadLetterTopics.name(DeclaredNames.topic("/", queue), DeclaredNames.GROUP);
+        Channel own = amqp(ann, "/");
+        own.queueDeclare(queue, true, false, false, null);
+        publish(own, "", queue, Map.of(), "private");
+        own.basicReject(own.basicGet(queue, false).getEnvelope().getDeliveryTag(), false);
+        RunningCluster.await(
+                "the topic of dead letters",
+                RunningCluster.PATIENCE,
+                () -> client.topics().list().stream()
+                        .anyMatch(topic -> topic.name().equals(letters)));
+        client.consumerGroups().create("declared", ConsumerGroupConfig.builder().build());
+        client.consumerGroups().seek("declared", List.of(new SeekTarget(letters, null, Position.earliest())));
+
+        var stream = RecordServiceGrpc.newBlockingV2Stub(
+                        keep(new TenantGrpcCalls(cluster, Map.of())).as(bob))
+                .withDeadlineAfter(RunningCluster.PATIENCE)
+                .consume();
+        stream.write(ConsumeRequest.newBuilder()
+                .setOpen(ConsumeOpen.newBuilder().setGroup("declared").addTopics(letters + "*"))
+                .build());
+
+        assertThatThrownBy(() -> {
+                    while (true) {
+                        assertThat(stream.read().getRecordsList()).isEmpty();
+                    }
+                })
+                .hasMessageContaining("PERMISSION_DENIED")
+                .hasMessageNotContaining(queue);
     }
 
     /** The management API, HTTP and the command line make the same calls. */

@@ -5,13 +5,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
 import io.holdfast.chaos.TenantTable.Answer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,6 +52,13 @@ final class TenantGrpcCalls implements TenantTable.Calls, AutoCloseable {
                         .collect(Collectors.joining()));
     }
 
+    /** For a call that needs more than its first response. */
+    Channel as(String user) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), TwoTenants.basic(user));
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
     @Override
     public Answer send(String user, String call, JsonNode request) {
         try {
@@ -60,10 +70,9 @@ final class TenantGrpcCalls implements TenantTable.Calls, AutoCloseable {
 
     private <Q, R> Answer send(String user, MethodDescriptor<Q, R> method, Iterable<JsonNode> requests)
             throws InvalidProtocolBufferException {
-        Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), TwoTenants.basic(user));
-        ClientCall<Q, R> call = channel.newCall(
-                method, CallOptions.DEFAULT.withDeadlineAfter(RunningCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        ClientCall<Q, R> call = as(user).newCall(
+                        method,
+                        CallOptions.DEFAULT.withDeadlineAfter(RunningCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS));
         CompletableFuture<Object> first = new CompletableFuture<>();
         call.start(
                 new ClientCall.Listener<>() {
@@ -77,7 +86,7 @@ final class TenantGrpcCalls implements TenantTable.Calls, AutoCloseable {
                         first.complete(status);
                     }
                 },
-                headers);
+                new Metadata());
         call.request(1);
         for (JsonNode request : requests) {
             Message.Builder message = ((Message) method.parseRequest(InputStream.nullInputStream())).toBuilder();

@@ -127,6 +127,13 @@ public final class ClusterHealth {
                 : 0;
     }
 
+    /** Whether the replica on this node does not keep up with its group, while one on another node does. */
+    public boolean isLeftBehind(GroupId group) {
+        ReplicaState own = reportedState(group, state.nodeId());
+        return (own == REPLICA_STATE_BEHIND || own == REPLICA_STATE_LEADERLESS)
+                && !of(group).inSync().isEmpty();
+    }
+
     /** The partitions that are not healthy, with those of system topics. */
     public Map<TopicPartition, GroupHealth> impaired() {
         Map<TopicPartition, GroupHealth> impaired = new LinkedHashMap<>();

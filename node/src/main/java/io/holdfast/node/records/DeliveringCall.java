@@ -41,12 +41,7 @@ abstract class DeliveringCall<R> {
         this.to = to;
         this.steps = new SerialExecutor(shared.node().streamReads());
         this.follower = new LogFollower(
-                READS_MAX,
-                context.connection(),
-                () -> to.isReady() && takesRecords(),
-                this::fail,
-                this::inOrder,
-                shared.timer());
+                READS_MAX, context.connection(), this::isReady, this::fail, this::inOrder, shared.timer());
         follower.giveReadsHeadStart(HEAD_START);
     }
 
@@ -69,6 +64,10 @@ abstract class DeliveringCall<R> {
             inOrder(this::close);
         }
         return closed;
+    }
+
+    final boolean isReady() {
+        return to.isReady() && takesRecords();
     }
 
     final void inOrder(Runnable step) {

@@ -112,6 +112,7 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
     void onTick() {
         if (partitions != null) {
             partitions.update();
+            partitions.tick();
         }
     }
 

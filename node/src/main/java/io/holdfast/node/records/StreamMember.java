@@ -138,7 +138,11 @@ final class StreamMember {
     }
 
     void tick() {
-        if (!isLeaving && window.stalled().compareTo(processingTimeout) > 0) {
+        if (isLeaving) {
+            return;
+        }
+        partitions.values().forEach(MemberPartition::tick);
+        if (window.stalled().compareTo(processingTimeout) > 0) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_MEMBER_FENCED,
                     "acknowledge sooner, or raise the processing timeout: the member has acknowledged no record for "
