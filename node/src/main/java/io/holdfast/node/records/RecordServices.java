@@ -8,16 +8,13 @@ import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.OpenStreams;
 import io.holdfast.v1.RecordServiceGrpc;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 
 /** Adds RecordService to the API, and passes the time and the stop of the node on to its streams. Any thread. */
 public final class RecordServices implements AutoCloseable {
-    private final Set<DeliveringCall<?>> calls = ConcurrentHashMap.newKeySet();
-    private final RepeatedTask ticks;
-    private volatile boolean isDraining;
+    private final OpenStreams<DeliveringCall<?>> calls;
 
     /** What all streams use. */
     record Shared(
@@ -33,12 +30,7 @@ public final class RecordServices implements AutoCloseable {
         MetadataRefresh refresh = new MetadataRefresh(node.state(), node.metadata(), node.executor());
         HomeReads reads = new HomeReads(node, api);
         Shared shared = new Shared(node, api, refresh, reads, new PartitionEnds(reads, node.executor(), timer), timer);
-        ticks = new RepeatedTask(
-                () -> calls.forEach(DeliveringCall::tick),
-                () -> !calls.isEmpty(),
-                DeliveringCall.TICK_MS,
-                node.executor(),
-                node.timer());
+        calls = new OpenStreams<>(node, DeliveringCall.TICK_MS, DeliveringCall::tick, DeliveringCall::drain);
         node.api()
                 .add(ApiService.of(RecordServiceGrpc.getServiceDescriptor())
                         .unary(RecordServiceGrpc.getProduceMethod(), new ProduceOperation(node, log, refresh))
@@ -52,22 +44,19 @@ public final class RecordServices implements AutoCloseable {
     }
 
     private <C extends DeliveringCall<?>> C started(C call) {
+        CompletableFuture<Void> closed = call.start();
         calls.add(call);
-        call.start().thenRun(() -> calls.remove(call));
-        if (isDraining) {
-            call.drain();
-        }
+        closed.thenRun(() -> calls.remove(call));
         return call;
     }
 
     /** Ends all streams, and refuses new ones, so that their clients continue at another node. */
     public void drain() {
-        isDraining = true;
-        calls.forEach(DeliveringCall::drain);
+        calls.drain();
     }
 
     @Override
     public void close() {
-        ticks.close();
+        calls.close();
     }
 }

@@ -9,7 +9,7 @@ import io.holdfast.node.log.follow.PartitionEnds;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.RepeatedTask;
+import io.holdfast.node.request.OpenStreams;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.subject.router.Router;
@@ -17,8 +17,6 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.SubscribeRequest;
 import io.holdfast.v1.SubscribeResponse;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The Subscribe calls of a node. It passes the time and changes of homes on to them. Any thread. */
 final class SubscribeCalls implements AutoCloseable {
@@ -26,12 +24,10 @@ final class SubscribeCalls implements AutoCloseable {
     private static final long TICK_MS = 2_500;
 
     private final Shared shared;
-    private final Set<SubscribeCall> calls = ConcurrentHashMap.newKeySet();
-    private final RepeatedTask ticks;
+    private final OpenStreams<SubscribeCall> calls;
     private final Runnable watcher = this::stateChanged;
     private final Runnable checkSoon;
     private volatile MetadataImage seen;
-    private volatile boolean isDraining;
 
     /** What all calls use. */
     record Shared(NodeContext node, Router router, MetadataRefresh refresh, HomeReads reads, PartitionEnds ends) {}
@@ -45,23 +41,15 @@ final class SubscribeCalls implements AutoCloseable {
                 reads,
                 new PartitionEnds(reads, node.executor(), Timer.of(node.timer(), node.executor())));
         seen = node.state().image();
+        calls = new OpenStreams<>(node, TICK_MS, SubscribeCall::tick, call -> call.end(draining()));
         checkSoon = ThreadPools.coalescing(node.executor(), () -> calls.forEach(SubscribeCall::checkAgain));
-        ticks = new RepeatedTask(
-                () -> calls.forEach(SubscribeCall::tick),
-                () -> !calls.isEmpty(),
-                TICK_MS,
-                node.executor(),
-                node.timer());
         node.state().watch(watcher);
     }
 
     void subscribe(RequestContext context, SubscribeRequest request, ResponseStream<SubscribeResponse> to) {
         SubscribeCall call = new SubscribeCall(shared, context, request, to, this::forget);
-        calls.add(call);
         shared.node.access().openCalls().add(call);
-        if (isDraining) {
-            call.end(draining());
-        }
+        calls.add(call);
         call.start();
     }
 
@@ -81,8 +69,7 @@ final class SubscribeCalls implements AutoCloseable {
 
     /** Ends all calls, and refuses new ones, so that their clients continue at another node. */
     void drain() {
-        isDraining = true;
-        calls.forEach(call -> call.end(draining()));
+        calls.drain();
     }
 
     private Refusal draining() {
@@ -96,6 +83,6 @@ final class SubscribeCalls implements AutoCloseable {
     @Override
     public void close() {
         shared.node.state().unwatch(watcher);
-        ticks.close();
+        calls.close();
     }
 }
