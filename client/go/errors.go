@@ -76,12 +76,11 @@ func fromCall(err error) *Error {
 }
 
 func fromItem(item *pb.ItemError) *Error {
-	reason := strings.TrimPrefix(item.Reason.String(), "ERROR_REASON_")
 	return &Error{
-		Reason:     reason,
+		Reason:     strings.TrimPrefix(item.Reason.String(), "ERROR_REASON_"),
 		Message:    item.Message,
 		Outcome:    outcomeOf(strings.TrimPrefix(item.Outcome.String(), "WRITE_OUTCOME_")),
-		canRetry:   item.RetryAfter != nil || reason == "UNAVAILABLE" || reason == "NOT_LEADER" || reason == "DEADLINE_EXPIRED",
+		canRetry:   item.RetryAfter != nil,
 		retryAfter: item.RetryAfter.AsDuration(),
 	}
 }

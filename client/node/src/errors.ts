@@ -31,9 +31,8 @@ export function withOutcome(error: HoldfastError, outcome: WriteOutcome): Holdfa
 export function fromItem(item: ItemError): HoldfastError {
   // A reason that is newer than this package is a number.
   const reason = String(item.reason).replace('ERROR_REASON_', '');
-  const canRetry = item.retryAfter || ['UNAVAILABLE', 'NOT_LEADER', 'DEADLINE_EXPIRED'].includes(reason);
   const outcome = outcomeOf(String(item.outcome).replace('WRITE_OUTCOME_', ''));
-  return new HoldfastError(reason, item.message, outcome, canRetry ? toMillis(item.retryAfter) : undefined, item.metadata);
+  return new HoldfastError(reason, item.message, outcome, item.retryAfter ? toMillis(item.retryAfter) : undefined, item.metadata);
 }
 
 // The parts of google.rpc that nodes use.

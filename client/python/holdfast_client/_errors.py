@@ -49,8 +49,7 @@ def closed_error(outcome: Outcome = "NOT_APPLIED") -> HoldfastError:
 def item_error(error: Message) -> HoldfastError:
     reason = enum_name("ErrorReason", error.reason).removeprefix("ERROR_REASON_") or "OTHER"
     outcome = _OUTCOMES.get(enum_name("WriteOutcome", error.outcome).removeprefix("WRITE_OUTCOME_"), "UNKNOWN")
-    is_passing = error.HasField("retry_after") or reason in ("UNAVAILABLE", "DEADLINE_EXPIRED", "NOT_LEADER")
-    retry_after = seconds(error.retry_after) if is_passing else None
+    retry_after = seconds(error.retry_after) if error.HasField("retry_after") else None
     return HoldfastError(reason, outcome, error.message, retry_after, error.metadata)
 
 

@@ -4,7 +4,6 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
-import java.util.Objects;
 
 /** Decides which failures a client of RecordService repeats. The client only looks for the time to wait, and needs no list of reasons. */
 final class RetryRule {
@@ -28,6 +27,7 @@ final class RetryRule {
     }
 
     static Duration pause(Refusal why) {
-        return Objects.requireNonNullElse(why.retryAfter(), PAUSE);
+        Duration asked = why.retryAfter();
+        return asked == null || asked.isZero() ? PAUSE : asked;
     }
 }

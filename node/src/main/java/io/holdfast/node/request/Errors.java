@@ -166,6 +166,8 @@ public final class Errors {
         Duration retryAfter = refusal.retryAfter();
         if (retryAfter != null) {
             item.setRetryAfter(duration(retryAfter));
+        } else if (refusal.isTemporary()) { // an item has no gRPC code that would say so
+            item.setRetryAfter(duration(Duration.ZERO));
         }
         return item.build();
     }

@@ -72,6 +72,20 @@ class ErrorsTest {
     }
 
     @Test
+    void shouldSayWhichItemsCanBeRepeated() {
+        assertThat(Errors.item(new TimeoutException()).hasRetryAfter()).isTrue();
+        assertThat(Errors.item(Refusal.replacedMeanwhile()).hasRetryAfter()).isTrue();
+        assertThat(Errors.item(refusal(ErrorReason.ERROR_REASON_NOT_LEADER, WriteOutcome.WRITE_OUTCOME_UNKNOWN))
+                        .getRetryAfter()
+                        .getNanos())
+                .isEqualTo(70_000_000);
+        assertThat(Errors.item(Refusal.of(ErrorReason.ERROR_REASON_LEASE_LOST, "why")
+                                .withUnknownOutcome())
+                        .hasRetryAfter())
+                .isFalse();
+    }
+
+    @Test
     void shouldLetReadsBeRepeated() {
         StatusRuntimeException broken =
                 Status.UNAVAILABLE.withDescription("io exception").asRuntimeException();
