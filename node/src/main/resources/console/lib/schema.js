@@ -4,11 +4,11 @@ import { badge } from './table.js';
 
 /**
  * @typedef {{name: string, subject: string, version: number}} Reference
- * @typedef {{format: 'AVRO' | 'PROTOBUF' | 'JSON', text: string, references: Reference[]}} Definition
+ * @typedef {{format: 'AVRO' | 'PROTOBUF' | 'JSON' | 'PULSAR', text: string, references: Reference[]}} Definition
  * @typedef {{subject: string, version: number, id: number, definition: Definition, deleted: boolean}} Version
  */
 
-const FORMATS = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
+const FORMATS = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema', PULSAR: 'Pulsar' };
 
 /** @param {Version} one */
 export const formatName = (one) => FORMATS[one.definition.format];
