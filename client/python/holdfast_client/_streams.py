@@ -20,8 +20,10 @@ _RECORD_BYTES = 400  # of the objects that each record in the inbox needs
 OnDeleted = Callable[[DeletedRecords], object]
 
 
-def _warn(deleted: DeletedRecords) -> None:
-    log.warning("records were deleted before they were read: %s", deleted)
+def _fail(deleted: DeletedRecords) -> None:
+    offsets = f"{deleted.from_offset} to {deleted.until_offset - 1} of {deleted.topic}/{deleted.partition}"
+    message = f"give on_deleted to continue: the offsets {offsets} were deleted before they were read"
+    raise HoldfastError("RECORDS_DELETED", "NOT_APPLIED", message)
 
 
 class RecordStream(Receiver[Record | DeletedRecords]):
@@ -109,7 +111,7 @@ class BaseReader(RecordStream):
         partitions: Sequence[int] = (),
         consistency: Literal["leader", "any"] | float = "leader",
         stop_at_end: bool = False,
-        on_deleted: OnDeleted = _warn,
+        on_deleted: OnDeleted = _fail,
     ) -> None:
         """Opens a reader, which belongs to no group. A number as `consistency` permits so many seconds of staleness."""
         self._topic, self._topic_id = topic, 0
@@ -143,7 +145,7 @@ class BaseConsumer(RecordStream):
         create: bool | Mapping[str, object] = True,
         processing_timeout: float | None = None,
         window_records: int | None = None,
-        on_deleted: OnDeleted = _warn,
+        on_deleted: OnDeleted = _fail,
     ) -> None:
         """Joins a consumer group. `start`, and settings in `create`, apply only if the group does not exist yet."""
         self._member_id = ""

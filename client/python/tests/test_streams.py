@@ -36,7 +36,7 @@ class ReaderTest(WithTopic):
 
         self.assertEqual(numbers(self.stored(start={0: 1}, on_deleted=gaps.append)), [3, 4])
         self.assertEqual(gaps, [DeletedRecords(self.topic, 0, 1, 3)])
-        with self.assertLogs("holdfast_client", "WARNING"):
+        with self.fails("RECORDS_DELETED"):
             self.stored(start={0: 1})
 
     def test_continues_after_its_inbox_was_full(self):
