@@ -37,7 +37,6 @@ final class TopicCursor implements LogFollower.Source {
     /** By partition: the last sleep at the tail, which says how far the session can skip. */
     private final Map<Integer, CompletableFuture<Long>> sleeps = new HashMap<>(2);
 
-    /** By partition: the last wait at the log. */
     private TopicRow topic;
 
     /** What takes the messages. */
