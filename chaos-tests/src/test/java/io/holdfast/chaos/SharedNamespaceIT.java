@@ -218,6 +218,36 @@ class SharedNamespaceIT extends TenantConnections {
                 .hasMessageNotContaining(queue);
     }
 
+    @Test
+    void shouldKeepOthersFromWhatADeletedSubscriptionHasLeft() throws Exception {
+        String queue = "jms-subscription:" + ann + ":left";
+        String topic = DeclaredNames.topic("/", queue);
+        Channel own = amqp(ann, "/");
+        own.queueDeclare(queue, true, false, false, null);
+        publish(own, "", queue, Map.of(), "private");
+        own.basicReject(own.basicGet(queue, false).getEnvelope().getDeliveryTag(), false);
+        try (HoldfastClient owner = connect(ann);
+                HoldfastClient other = connect(bob)) {
+            RunningCluster.await(
+                    "the dead letter",
+                    RunningCluster.PATIENCE,
+                    () -> owner.deadLetters(topic, "declared").list().size() == 1);
+            var letters = other.deadLetters(topic, "declared");
+
+            client.queueGroups().delete(topic, "declared");
+            assertThatThrownBy(letters::list).hasMessageContaining("another user");
+            assertThatThrownBy(() -> other.topics().delete(topic)).hasMessageContaining("another user");
+
+            client.topics().delete(topic);
+            amqp(bob, "/").queueDeclare(queue, true, false, false, null);
+            assertThatThrownBy(letters::list).hasMessageContaining("exact name");
+
+            client.security()
+                    .grant(List.of(new Permission(bob, Action.CONSUME, ResourceType.TOPIC, letters.topicName())));
+            assertThat(letters.list()).hasSize(1);
+        }
+    }
+
     /** The management API, HTTP and the command line make the same calls. */
     private void assertHiddenFromBob(String queue) {
         assertThat(queuesOf(bob)).doesNotContain(queue);

@@ -258,7 +258,7 @@ public final class AccessControl {
 
     /** Null unless the topic is that of a private queue, and the rules of {@link QueueOwners} refuse the user. */
     private @Nullable Decision refusalOfQueue(MetadataImage image, UserRow user, Need need) {
-        QueueDeclaration queue = QueueOwners.privateQueue(image.namespaces(), need);
+        QueueDeclaration queue = QueueOwners.privateQueue(image, need);
         if (queue == null) {
             return null;
         }
@@ -271,10 +271,7 @@ public final class AccessControl {
                 return null;
             }
             if (QueueOwners.isReserved(queue, need.action())) {
-                return new Decision(
-                        false,
-                        "use a queue or a subscription id of your own: queue '" + queue.getName()
-                                + "' belongs to another user");
+                return new Decision(false, QueueOwners.refusal(queue, need));
             }
         }
         return need.action() != Action.ACTION_CONSUME

@@ -1,8 +1,11 @@
 package io.holdfast.node.request;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Namespaces;
+import io.holdfast.consensus.metadata.Users;
 import io.holdfast.consensus.topology.Namespace;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.QueuePurpose;
@@ -27,8 +30,11 @@ public final class QueueOwners {
     /** See {@link QueuePurpose#TEMPORARY_TOPIC}. */
     private static final String TEMPORARY_TOPICS = "amq.direct";
 
-    /** Only for the subscriptions that version 0.2 or RabbitMQ has stored, without a purpose. New kinds need no entry. */
+    /** For subscriptions without a purpose: those that version 0.2 or RabbitMQ has stored, and deleted ones. */
     private static final Pattern UNMARKED_SUBSCRIPTION = Pattern.compile("jms-subscription:|stomp-subscription[-:]");
+
+    /** Owns what a deleted queue has left. No user has this name. */
+    private static final String NOBODY = Users.ROLE + Users.ADMINISTRATOR;
 
     private static final String OWNER = "holdfast-owner";
     private static final String PURPOSE = "holdfast-purpose";
@@ -88,21 +94,48 @@ public final class QueueOwners {
     }
 
     /** The private queue whose messages or dead letters a need is about; null if there is none. */
-    static @Nullable QueueDeclaration privateQueue(Namespaces all, Need need) {
+    static @Nullable QueueDeclaration privateQueue(MetadataImage image, Need need) {
         QueueDeclaration temporary = need.temporaryQueue();
         if (temporary != null) {
             return isPrivate(temporary) ? temporary : null;
         }
+        Namespaces all = image.namespaces();
         String topic = need.name();
-        QueueDeclaration ofLetters = topic.endsWith(DEAD_LETTERS)
-                ? ifGenerated(all.queueOf(topic.substring(0, topic.length() - DEAD_LETTERS.length())))
+        TopicRow row = image.topic(topic);
+        DeclaredQueue source = topic.endsWith(DEAD_LETTERS)
+                ? all.queueOf(topic.substring(0, topic.length() - DEAD_LETTERS.length()))
                 : null;
-        if (ofLetters != null) {
-            return ofLetters;
+        if (source != null && isGenerated(source.getDeclaration())) {
+            // Letters can outlive their queue, and another user can then take its name.
+            boolean areItsOwn =
+                    row == null || row.getDeadLettersOf() == source.getLogged().getGroupId();
+            return areItsOwn ? source.getDeclaration() : withOwner(source.getDeclaration(), NOBODY);
         }
         DeclaredQueue queue = all.queueOf(topic);
         DeclaredNames.QueueAddress named = need.queueName();
-        return ifGenerated(queue == null && named != null ? all.queue(named) : queue);
+        if (queue == null && named != null) {
+            queue = all.queue(named);
+        }
+        return queue == null && row != null ? leftBehind(topic) : ifGenerated(queue);
+    }
+
+    /** Stands for the deleted queue of a topic with a generated name; null for any other name. */
+    private static @Nullable QueueDeclaration leftBehind(String topic) {
+        DeclaredNames.QueueAddress address = DeclaredNames.queue(topic);
+        QueueDeclaration former = QueueDeclaration.newBuilder()
+                .setNamespace(address.namespace())
+                .setName(address.name())
+                .build();
+        return isGenerated(former) ? withOwner(former, NOBODY) : null;
+    }
+
+    /** Why a user may not do what {@link #isReserved}. */
+    static String refusal(QueueDeclaration queue, Need need) {
+        return of(queue).equals(NOBODY)
+                ? "ask an administrator for the permission on the exact name '" + need.name()
+                        + "': this topic can have messages of another user's private queue"
+                : "use a queue or a subscription id of your own: queue '" + queue.getName()
+                        + "' belongs to another user";
     }
 
     /** A client can give an exclusive queue the name of any topic, and must not own that topic then. */
