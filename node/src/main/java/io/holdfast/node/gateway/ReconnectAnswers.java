@@ -85,11 +85,10 @@ public final class ReconnectAnswers {
         request.getAnswersMap().forEach(unsent::remove);
         if (request.getAnswersCount() > 0) {
             node.forwarder()
-                    .runOnEach(
-                            node.ownRequest().withDeadline(SEND_TIMEOUT),
-                            () -> keep(request),
-                            other -> ReconnectServiceGrpc.newFutureStub(other).keepAnswers(request),
-                            downOrOlder -> KeepAnswersResponse.getDefaultInstance());
+                    .askAll(
+                            SEND_TIMEOUT,
+                            () -> CompletableFuture.completedFuture(keep(request)),
+                            other -> ReconnectServiceGrpc.newFutureStub(other).keepAnswers(request));
         }
     }
 

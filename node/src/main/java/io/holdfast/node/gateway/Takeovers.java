@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway;
 
-import io.holdfast.consensus.FutureFailures;
 import io.holdfast.internal.v1.EndEarlierRequest;
 import io.holdfast.internal.v1.EndEarlierResponse;
 import io.holdfast.internal.v1.TakeoverServiceGrpc;
@@ -45,11 +44,12 @@ public final class Takeovers {
     /** Completes when the nodes that answer have ended the connections with this id. It never fails. */
     public CompletableFuture<Void> endEarlier(CommandConnection connection, String namespace, String id) {
         EndEarlierRequest key = key(connection, namespace, id);
-        return CompletableFuture.allOf(node.state().image().nodes().keySet().stream()
-                        .filter(other -> !node.state().isDown(other))
-                        .map(other -> FutureFailures.caught(() -> endOn(other, key)))
-                        .toArray(CompletableFuture[]::new))
-                .exceptionally(endsByItsTimeout -> null);
+        return node.forwarder()
+                .askAll(
+                        NODE_WAIT,
+                        () -> endHere(key),
+                        other -> TakeoverServiceGrpc.newFutureStub(other).endEarlier(key))
+                .thenRun(() -> {});
     }
 
     private static EndEarlierRequest key(CommandConnection connection, String namespace, String id) {
@@ -58,17 +58,6 @@ public final class Takeovers {
                 .setNamespace(namespace)
                 .setId(id)
                 .build();
-    }
-
-    private CompletableFuture<EndEarlierResponse> endOn(int nodeId, EndEarlierRequest key) {
-        return node.forwarder()
-                .runOn(
-                        node.ownRequest(),
-                        nodeId,
-                        () -> endHere(key),
-                        other -> TakeoverServiceGrpc.newFutureStub(other)
-                                .withDeadlineAfter(NODE_WAIT)
-                                .endEarlier(key));
     }
 
     private CompletableFuture<EndEarlierResponse> endHere(EndEarlierRequest key) {

@@ -39,6 +39,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,6 +62,7 @@ public final class Forwarder {
     private static final Metadata.Key<String> GRANTED_BYTES =
             Metadata.Key.of("holdfast-granted-bytes", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final long DOWN_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final ClusterState state;
@@ -215,6 +217,40 @@ public final class Forwarder {
                     answers.forEach((id, answer) -> done.put(id, answer.join()));
                     return done;
                 });
+    }
+
+    /** Runs {@link #ask} for all nodes, and completes with the answers that come. Never fails. */
+    public <T> CompletableFuture<List<T>> askAll(
+            Duration timeout, Supplier<CompletableFuture<T>> local, Function<Channel, ListenableFuture<T>> remote) {
+        return GrpcFutures.all(state.image().nodes().keySet().stream()
+                        .map(node -> ask(node, timeout, local, remote))
+                        .toList())
+                .thenApply(answers -> answers.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** Asks a node on this node's own behalf. The result is empty after a failure or the timeout, and as soon as that node is down. */
+    public <T> CompletableFuture<Optional<T>> ask(
+            int node,
+            Duration timeout,
+            Supplier<CompletableFuture<T>> local,
+            Function<Channel, ListenableFuture<T>> remote) {
+        if (state.isDown(node)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        RequestContext own = RequestContext.ofNode(state.nodeId()).withDeadline(timeout);
+        CompletableFuture<Optional<T>> answer = FutureFailures.caught(
+                        () -> GrpcFutures.outsideRequest(() -> runOn(own, node, local, remote)))
+                .handle((response, failure) -> Optional.ofNullable(response));
+        giveUpIfSilent(node, timer.nanoTime() + timeout.toNanos(), answer);
+        return answer;
+    }
+
+    private <T> void giveUpIfSilent(int node, long untilNanos, CompletableFuture<Optional<T>> answer) {
+        if (state.isDown(node) || timer.nanoTime() - untilNanos >= 0) {
+            answer.complete(Optional.empty());
+        } else if (!answer.isDone()) {
+            timer.schedule(() -> giveUpIfSilent(node, untilNanos, answer), DOWN_CHECK_NANOS);
+        }
     }
 
     /** Runs here, and retries while the failure is temporary. */

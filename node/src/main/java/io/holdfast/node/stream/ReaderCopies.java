@@ -1,8 +1,6 @@
 package io.holdfast.node.stream;
 
 import com.google.common.primitives.Longs;
-import com.google.common.util.concurrent.ListenableFuture;
-import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.internal.v1.CopyReadersRequest;
@@ -11,11 +9,9 @@ import io.holdfast.internal.v1.OfferReaderRequest;
 import io.holdfast.internal.v1.OfferReaderResponse;
 import io.holdfast.internal.v1.ReaderNodeServiceGrpc;
 import io.holdfast.internal.v1.ReaderState;
-import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
-import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RunningTime;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.QueueGroup;
@@ -29,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,12 +61,14 @@ public final class ReaderCopies implements AutoCloseable {
                     request.getReadersList().forEach(table::copied);
                     return CompletableFuture.completedFuture(CopyReadersResponse.getDefaultInstance());
                 })
-                .unary(ReaderNodeServiceGrpc.getOfferReaderMethod(), (context, request) -> {
-                    OfferReaderResponse.Builder response = OfferReaderResponse.newBuilder();
-                    Optional.ofNullable(decide(request.getReader())).ifPresent(response::setWinner);
-                    return CompletableFuture.completedFuture(response.build());
-                })
+                .unary(ReaderNodeServiceGrpc.getOfferReaderMethod(), (context, request) -> answer(request))
                 .build();
+    }
+
+    private CompletableFuture<OfferReaderResponse> answer(OfferReaderRequest offer) {
+        OfferReaderResponse.Builder response = OfferReaderResponse.newBuilder();
+        Optional.ofNullable(decide(offer.getReader())).ifPresent(response::setWinner);
+        return CompletableFuture.completedFuture(response.build());
     }
 
     /** The listener of one node learns of each reader that ends unused. */
@@ -123,7 +120,12 @@ public final class ReaderCopies implements AutoCloseable {
         }
         OfferReaderRequest offer =
                 OfferReaderRequest.newBuilder().setReader(reader).build();
-        return call(reader.getArbiter(), OFFER_TIMEOUT, stub -> stub.offerReader(offer))
+        return node.forwarder()
+                .ask(
+                        reader.getArbiter(),
+                        OFFER_TIMEOUT,
+                        () -> answer(offer),
+                        arbiter -> ReaderNodeServiceGrpc.newFutureStub(arbiter).offerReader(offer))
                 .thenApply(answer -> {
                     if (answer.isEmpty()) {
                         boolean hasWon = table.offer(reader) == null;
@@ -187,25 +189,11 @@ public final class ReaderCopies implements AutoCloseable {
     private CompletableFuture<?> send(List<ReaderState> readers) {
         CopyReadersRequest request =
                 CopyReadersRequest.newBuilder().addAllReaders(readers).build();
-        return GrpcFutures.all(node.state().image().nodes().keySet().stream()
-                .filter(other -> other != node.state().nodeId())
-                .map(other -> call(other, COPY_TIMEOUT, stub -> stub.copyReaders(request)))
-                .toList());
-    }
-
-    /** Empty if the node does not answer. */
-    private <R> CompletableFuture<Optional<R>> call(
-            int other,
-            Duration timeout,
-            Function<ReaderNodeServiceGrpc.ReaderNodeServiceFutureStub, ListenableFuture<R>> call) {
-        String address = node.state().nodeAddress(other);
-        if (address.isEmpty() || node.state().isDown(other)) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        RequestContext context = node.ownRequest().withDeadline(timeout);
-        return FutureFailures.caught(() -> GrpcFutures.outsideRequest(() -> GrpcFutures.future(call.apply(
-                        ReaderNodeServiceGrpc.newFutureStub(node.forwarder().to(context, address))))))
-                .handle((response, failure) -> Optional.ofNullable(response));
+        return node.forwarder()
+                .askAll(
+                        COPY_TIMEOUT,
+                        () -> CompletableFuture.completedFuture(CopyReadersResponse.getDefaultInstance()),
+                        other -> ReaderNodeServiceGrpc.newFutureStub(other).copyReaders(request));
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.SettableFuture;
 import io.grpc.Status;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.raft.GroupId;
@@ -13,8 +14,11 @@ import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.replica.MetadataLog;
+import io.holdfast.node.subject.router.SteppedTime;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -51,7 +55,32 @@ class ForwarderTest {
         assertThatThrownBy(() -> forward(new ConnectException())).hasMessageContaining("has no majority");
     }
 
-    private String forward(IOException firstFailure) throws IOException {
+    @Test
+    void shouldAwaitEachNodeUntilItAnswersOrIsDown() throws IOException {
+        createPartition();
+        state.setDown(1, true);
+        SteppedTime time = new SteppedTime();
+        CompletableFuture<String> slow = new CompletableFuture<>();
+        try (NodeChannels channels = new NodeChannels(null, state::clusterId)) {
+            CompletableFuture<List<String>> answers = new Forwarder(
+                            state, channels, time, new NodeMetrics(new MetricRegistry()))
+                    .askAll(Duration.ofMinutes(1), () -> slow, other -> switch (other.authority()) {
+                        case "127.0.0.1:2" -> Futures.immediateFailedFuture(new IOException("broken"));
+                        case "127.0.0.1:3" -> SettableFuture.create();
+                        default -> Futures.immediateFuture("of a node that is down");
+                    });
+            time.pass(Duration.ofSeconds(30));
+            slow.complete("slow");
+            assertThat(answers).isNotDone();
+
+            state.setDown(3, true);
+            time.pass(Duration.ofSeconds(1));
+
+            assertThat(answers).isCompletedWithValue(List.of("slow"));
+        }
+    }
+
+    private GroupId createPartition() {
         MetadataLog metadata = new MetadataLog(PartitionEngine.PARTITION_ENGINE_RATIS);
         for (int node = 1; node <= 4; node++) {
             metadata.register(NodeRow.newBuilder()
@@ -61,6 +90,11 @@ class ForwarderTest {
         }
         GroupId group = metadata.create("orders", 1, 1, 2, 3).get(0);
         state.publish(metadata.image());
+        return group;
+    }
+
+    private String forward(IOException firstFailure) throws IOException {
+        GroupId group = createPartition();
         AtomicInteger attempts = new AtomicInteger();
         try (NodeChannels channels = new NodeChannels(null, state::clusterId)) {
             return new Forwarder(state, channels, Timer.of(timer, timer), new NodeMetrics(new MetricRegistry()))
