@@ -60,7 +60,7 @@ public final class RetainedMessages {
 
     /** Adds the services of retained messages to the node. */
     public RetainedMessages(NodeContext node, LogServices log, Router router, LiveBus bus) {
-        undelivered = new UndeliveredMessages(node, bus);
+        undelivered = new UndeliveredMessages(node, bus::delivered);
         this.node = node;
         limits = node.config().limits();
         shards = new RetainedShards(node, log.appends(), router.recentMetadata());
@@ -101,12 +101,10 @@ public final class RetainedMessages {
     /**
      * Completes after the live copies of these messages have arrived. A subscriber must not get them earlier. The result lacks the messages
      * that their topics have refused. Never fails.
-     *
-     * @param isExactlyOnce whether to wait through a failover. A message that is stored after the wait also comes from its log
      */
-    public CompletableFuture<Page> delivered(Page page, boolean isExactlyOnce) {
+    public CompletableFuture<Page> delivered(Page page) {
         return undelivered
-                .await(page.messages(), isExactlyOnce)
+                .await(page.messages())
                 .thenApply(withdrawn -> new Page(
                         page.messages().stream()
                                 .filter(one -> !withdrawn.contains(one.writer()))

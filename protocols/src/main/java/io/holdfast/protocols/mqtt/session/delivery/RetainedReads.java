@@ -28,35 +28,28 @@ final class RetainedReads {
     }
 
     RetainedScans.Source of(SessionReadAhead session) {
-        return (filters, after, messagesMax, isExactlyOnce) -> delivered(
+        return (filters, after, messagesMax) -> delivered(
                 () -> session.read(
                         () -> turns.run(() -> retained.read(filters, after, messagesMax)),
                         RetainedReads::contents,
                         RetainedReads::shortened),
                 session.thread(),
-                isExactlyOnce,
                 ATTEMPTS);
     }
 
     /** Reads again after a withdrawal, which has put the earlier message of the subject back. */
     private CompletableFuture<SessionReadAhead.Page<Page>> delivered(
-            Supplier<CompletableFuture<SessionReadAhead.Page<Page>>> read,
-            Executor thread,
-            boolean isExactlyOnce,
-            int attempts) {
+            Supplier<CompletableFuture<SessionReadAhead.Page<Page>>> read, Executor thread, int attempts) {
         return read.get()
-                .thenCompose(page -> retained.delivered(page.content(), isExactlyOnce)
-                        .thenCompose(valid -> {
-                            if (attempts == 1
-                                    || valid.messages().size()
-                                            == page.content().messages().size()) {
-                                return CompletableFuture.completedFuture(
-                                        new SessionReadAhead.Page<>(valid, page.memory()));
-                            }
-                            return CompletableFuture.runAsync(page.memory()::close, thread)
-                                    .thenComposeAsync(
-                                            ok -> delivered(read, thread, isExactlyOnce, attempts - 1), thread);
-                        }));
+                .thenCompose(page -> retained.delivered(page.content()).thenCompose(valid -> {
+                    if (attempts == 1
+                            || valid.messages().size()
+                                    == page.content().messages().size()) {
+                        return CompletableFuture.completedFuture(new SessionReadAhead.Page<>(valid, page.memory()));
+                    }
+                    return CompletableFuture.runAsync(page.memory()::close, thread)
+                            .thenComposeAsync(ok -> delivered(read, thread, attempts - 1), thread);
+                }));
     }
 
     static List<LiveMessage> contents(Page page) {

@@ -6,7 +6,6 @@ import io.holdfast.internal.v1.RetainedScan;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.protocols.mqtt.retained.RetainedMessages;
 import io.holdfast.protocols.mqtt.session.client.PublishHeaders;
-import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
@@ -76,7 +75,7 @@ final class RetainedScans {
     /** See {@link RetainedMessages#read} and {@link RetainedMessages#delivered}. */
     interface Source {
         CompletableFuture<SessionReadAhead.Page<RetainedMessages.Page>> read(
-                List<SubjectFilter> filters, @Nullable Subject after, int messagesMax, boolean isExactlyOnce);
+                List<SubjectFilter> filters, @Nullable Subject after, int messagesMax);
     }
 
     /** See {@link LogCopies#search}. */
@@ -271,8 +270,7 @@ final class RetainedScans {
             List<SubjectFilter> filters,
             @Nullable Subject after,
             List<OutgoingMessage.InLog> inFlight) {
-        boolean isExactlyOnce = subscriptions.stream().anyMatch(one -> one.options.qos() == Qos.EXACTLY_ONCE);
-        return retained.read(filters, after, readAhead.limit().messages(), isExactlyOnce)
+        return retained.read(filters, after, readAhead.limit().messages())
                 .thenComposeAsync(
                         page -> copies.search(page.content().messages(), subscriptions, inFlight)
                                 .thenApply(found -> new Read(page.content(), page.memory(), found))

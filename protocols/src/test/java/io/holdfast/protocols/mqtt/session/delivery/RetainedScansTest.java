@@ -29,7 +29,7 @@ class RetainedScansTest {
     private final SessionReadAhead readAhead =
             new SessionReadAhead(memory, connection.connection(), connection.thread());
     private final RetainedScans scans = new RetainedScans(
-            (filters, after, max, isExactlyOnce) ->
+            (filters, after, max) ->
                     readAhead.read(() -> read(after), RetainedReads::contents, RetainedReads::shortened),
             (messages, subscriptions, inFlight) -> searchLog(),
             readAhead,
