@@ -18,6 +18,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.WallClock;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.MessageResult;
 import io.holdfast.v1.PublishResult;
@@ -84,17 +85,28 @@ final class AwaitedMessages {
 
     private CompletableFuture<MessageResult> publish(RequestContext context, Supplier<Message> parser) {
         Message message;
-        CompletableFuture<?> ready;
+        CompletableFuture<Boolean> ready;
         try {
             message = parser.get();
             ready = ready(context, message);
         } catch (Refusal refusal) {
             return CompletableFuture.completedFuture(refused(refusal));
         }
-        CompletableFuture<MessageResult> result =
-                stores.inOrder(ready, () -> begin(message)).exceptionally(AwaitedMessages::refused);
+        CompletableFuture<MessageResult> result = stores.inOrder(ready, () -> begin(message))
+                .thenCombine(ready, AwaitedMessages::confirmed)
+                .exceptionally(AwaitedMessages::refused);
         writes.await(result);
         return result;
+    }
+
+    /** A request reaches its responders even without a majority, but is not acknowledged then. */
+    private static MessageResult confirmed(MessageResult result, boolean knowsDestinations) {
+        return knowsDestinations || result.hasError()
+                ? result
+                : refused(Refusal.of(
+                                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                                "wait for a reply, or use another node: this one has sent the request, but reaches no majority, so it may not know all queues")
+                        .withUnknownOutcome());
     }
 
     private static Message parse(Record record) {
@@ -125,8 +137,8 @@ final class AwaitedMessages {
         return rest.build();
     }
 
-    /** Checks the message first, so that a refused one does not count for its user's limits. */
-    private CompletableFuture<?> ready(RequestContext context, Message message) {
+    /** Checks the message first, so that a refused one does not count for its user's limits. Completes with whether all its destinations are known. */
+    private CompletableFuture<Boolean> ready(RequestContext context, Message message) {
         router.checkServing();
         router.queues(); // refuses while the node starts; deliver() would refuse a message that is stored already
         Destination destination = destinations.of(message.subject);
@@ -135,9 +147,11 @@ final class AwaitedMessages {
         CompletableFuture<Void> turn =
                 destination.limited() == null ? AT_ONCE : router.rates.admitMessage(context, bytes);
         if (hasHome || !message.isOfCall()) {
-            return turn.thenCompose(ok -> router.recentMetadata.prove());
+            return turn.thenCompose(ok -> router.recentMetadata.prove()).thenApply(ok -> true);
         }
-        return message.subject.isInbox() ? turn : turn.thenCompose(ok -> router.recentMetadata.ensure());
+        return message.subject.isInbox()
+                ? turn.thenApply(ok -> true)
+                : turn.thenCompose(ok -> router.recentMetadata.ensure());
     }
 
     /** Decides again, because the metadata may have changed while the message waited. */

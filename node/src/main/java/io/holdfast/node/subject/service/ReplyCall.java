@@ -92,11 +92,19 @@ final class ReplyCall implements LiveReceiver {
                     if (failure != null) {
                         fail(Errors.refusal(failure));
                     } else if (result.hasError()) {
-                        fail(Errors.refusal(result.getError()));
+                        notConfirmed(Errors.refusal(result.getError()));
                     } else {
                         published();
                     }
                 });
+    }
+
+    /** In an outage, a request can have reached a responder although it is not confirmed. */
+    private void notConfirmed(Refusal why) {
+        if (why.reason() != ErrorReason.ERROR_REASON_UNAVAILABLE
+                || why.outcome() != WriteOutcome.WRITE_OUTCOME_UNKNOWN) {
+            fail(why);
+        }
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.holdfast.node.log.producer.FakeHomeLog;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.NodeMetrics;
 import io.holdfast.node.request.RequestContext;
@@ -95,7 +96,7 @@ final class RouterScene {
                         state,
                         null,
                         access,
-                        null,
+                        new Headers(state),
                         null,
                         new NodeMetrics(metrics),
                         null,

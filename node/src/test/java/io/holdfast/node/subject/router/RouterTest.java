@@ -257,8 +257,9 @@ class RouterTest {
 
         failRefreshes();
         scene.time.pass(MetadataLeases.DURATION);
-        awaited(record("news", "3").setReplyTo("_INBOX.a"));
+        CompletableFuture<MessageResult> result = awaited(record("news", "3").setReplyTo("_INBOX.a"));
 
+        assertThat(result.getNow(null).getError().getOutcome()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
         assertThat(inbox.values()).containsExactly("1", "2", "3");
         assertThat(session.synced()).isCompleted();
         assertThat(scene.notStored).isEmpty();

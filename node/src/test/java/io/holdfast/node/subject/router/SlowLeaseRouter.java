@@ -1,5 +1,6 @@
 package io.holdfast.node.subject.router;
 
+import io.holdfast.node.log.producer.FakeHomeLog;
 import io.holdfast.node.metadata.MetadataLeases;
 import io.holdfast.node.request.NodeContext;
 
@@ -11,6 +12,15 @@ public final class SlowLeaseRouter {
 
     public SlowLeaseRouter() {
         scene.isCutOff = true;
+    }
+
+    /** Fails all renewals so far, and runs the tasks that are due. */
+    public void findNoMajority() {
+        scene.time.run();
+        for (int i = 0; i < scene.refreshes.size(); i++) {
+            scene.refreshes.get(i).completeExceptionally(FakeHomeLog.NO_ANSWER);
+            scene.time.run();
+        }
     }
 
     /** Ends the running renewal when its lease is over already. */
