@@ -6,6 +6,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.Logins;
+import io.holdfast.node.gateway.PushedFrames;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.router.PartitionPublisher;
 import io.netty.buffer.ByteBuf;
@@ -16,8 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** One connection: its login, and its requests, which are answered in any order. On the event loop, unless a method says otherwise. */
@@ -25,13 +24,9 @@ final class RocketMqSession implements CommandConnection.Protocol {
     /** Clients send heartbeats and refresh their routes every 30 seconds. */
     static final Duration IDLE_MAX = Duration.ofSeconds(120);
 
-    /** A client that takes no reply or question for so long loses its connection. */
-    static final Duration PUSH_WAIT_MAX = Duration.ofSeconds(10);
-
     /** A reset discards what the kernel has not sent yet. */
     private static final Duration RECEIPTS_TIME = Duration.ofMillis(100);
 
-    private static final int PUSHED_BYTES_MAX = 1 << 20;
     private static final String ACCESS_KEY = "AccessKey";
     private static final int EARLY_LOGIN_BYTES_MAX = 32 << 10;
 
@@ -40,7 +35,7 @@ final class RocketMqSession implements CommandConnection.Protocol {
     private final byte[] storeHost;
     private final PartitionPublisher publisher;
     private final HalfMessages halfMessages;
-    private final AtomicLong pushedBytes = new AtomicLong();
+    private final PushedFrames pushed;
     private String replyAddress = "";
     private String accessKey = "";
     private long heardNanos = System.nanoTime();
@@ -49,6 +44,7 @@ final class RocketMqSession implements CommandConnection.Protocol {
         this.connection = connection;
         this.gateway = gateway;
         publisher = new PartitionPublisher(gateway.core.subjects(), connection::context);
+        pushed = new PushedFrames(connection);
         halfMessages = new HalfMessages(gateway.core, this);
         String host = gateway.address.getHost();
         byte[] address = new byte[Integer.BYTES];
@@ -226,23 +222,12 @@ final class RocketMqSession implements CommandConnection.Protocol {
 
     /** Sends a one-way request with a message, when the client has read the earlier ones. Any thread. */
     CompletableFuture<Void> push(int code, Map<String, String> fields, ByteString body) {
-        ByteString frame = FrameCodec.encode(RocketMqFrame.oneWay(code, fields, body));
-        pushedBytes.addAndGet(frame.size());
-        Future<?> eviction = connection.schedule(PUSH_WAIT_MAX, connection.output()::evict);
-        CompletableFuture<ByteString> encoded = CompletableFuture.completedFuture(frame);
-        return encoded.thenComposeAsync(
-                        ok -> connection.deliverResult(
-                                context -> encoded, ByteString::size, connection.output()::delivery),
-                        connection.loop())
-                .whenComplete((ok, failure) -> {
-                    eviction.cancel(false);
-                    pushedBytes.addAndGet(-frame.size());
-                });
+        return pushed.push(FrameCodec.encode(RocketMqFrame.oneWay(code, fields, body)));
     }
 
     /** Any thread. */
     boolean hasRoomToPush() {
-        return pushedBytes.get() < PUSHED_BYTES_MAX;
+        return pushed.hasRoom();
     }
 
     /** The client then repeats its unanswered sends at another broker. */
