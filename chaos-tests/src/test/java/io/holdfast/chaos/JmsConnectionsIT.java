@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.chaos.workload.JmsLibrary;
+import io.holdfast.client.QueueDeclaration;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.InvalidClientIDException;
@@ -13,11 +14,13 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.qpid.protonj2.types.Symbol;
@@ -145,6 +148,31 @@ class JmsConnectionsIT extends JmsServers {
 
         assertThat(texts(target.session().createConsumer(queue), 1)).containsExactly("held");
         closeBroken(first);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "false, 1", "true, 0", "true, 1"})
+    void shouldStoreARepeatedSendOnceWithinADedupWindow(boolean isTransacted, long delayMs) throws Exception {
+        Target target = new Target(JmsLibrary.OPENWIRE, true);
+        String name = newName();
+        client.exchanges().declare(QueueDeclaration.of(name));
+        client.topics().update(name, config -> config.dedupWindow(Duration.ofHours(1)));
+        Session session = target.session(isTransacted ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
+        Queue queue = session.createQueue(name);
+        ActiveMQMessage sent = (ActiveMQMessage) with(session, "once", "AMQ_SCHEDULED_DELAY", delayMs);
+        send(session, queue, "first");
+        session.createProducer(queue).send(sent);
+        if (isTransacted) {
+            session.commit();
+        }
+
+        sent.setTransactionId(null);
+        ActiveMQConnection again = (ActiveMQConnection) target.connect("");
+        again.syncSendPacket(sent.copy());
+        Session later = again.createSession();
+        later.createProducer(queue).send(with(later, "last", "AMQ_SCHEDULED_DELAY", delayMs));
+
+        assertThat(texts(later.createConsumer(queue), 3)).containsExactly("first", "once", "last");
     }
 
     private void reconnect(Target target, String clientId, String connectionId) throws Exception {

@@ -1,5 +1,7 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
@@ -7,12 +9,16 @@ import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.FallbackTopic;
+import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordHeader;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +55,23 @@ sealed interface MessageCopy {
         /** For a copy that may be sent again: a full queue must not send a dead letter of its own for each attempt. */
         Logged withoutOverflow() {
             return new Logged(topic, subject, record, scheduled, null);
+        }
+
+        /** A topic with a dedup window stores only the first copy with this id. Other topics need no id. */
+        Logged withId(String id) {
+            if (!topic.getConfig().hasDedupWindow()) {
+                return this;
+            }
+            List<RecordHeader> headers = new ArrayList<>(record.headers());
+            headers.add(new RecordHeader(HeaderNames.MESSAGE_ID, id.getBytes(UTF_8)));
+            return new Logged(
+                    topic,
+                    subject,
+                    new LogRecord(record.timestampMs(), record.key(), record.value(), headers),
+                    scheduled == null
+                            ? null
+                            : scheduled.toBuilder().setMessageId(id).build(),
+                    whenFull);
         }
 
         /** The limit for a client's message. The leader allows a node more. */
