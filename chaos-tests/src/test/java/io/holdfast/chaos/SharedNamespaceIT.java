@@ -9,6 +9,7 @@ import com.rabbitmq.client.Channel;
 import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.DeadLetterExchange;
+import io.holdfast.client.DeadLetterFilter;
 import io.holdfast.client.DeclaredQueue;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Permission;
@@ -235,12 +236,14 @@ class SharedNamespaceIT extends TenantConnections {
             var letters = other.deadLetters(topic, "declared");
 
             client.queueGroups().delete(topic, "declared");
-            assertThatThrownBy(letters::list).hasMessageContaining("another user");
+            assertThatThrownBy(() -> letters.stream(DeadLetterFilter.ALL).toList())
+                    .hasMessageContaining("another user");
             assertThatThrownBy(() -> other.topics().delete(topic)).hasMessageContaining("another user");
 
             client.topics().delete(topic);
             amqp(bob, "/").queueDeclare(queue, true, false, false, null);
-            assertThatThrownBy(letters::list).hasMessageContaining("exact name");
+            assertThatThrownBy(() -> letters.stream(DeadLetterFilter.ALL).toList())
+                    .hasMessageContaining("exact name");
 
             client.security()
                     .grant(List.of(new Permission(bob, Action.CONSUME, ResourceType.TOPIC, letters.topicName())));
