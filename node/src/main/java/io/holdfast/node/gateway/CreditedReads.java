@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one partition for a connection, with its permissions and memory, as far as the client gives credit. On the event loop. */
+/**
+ * Follows one partition for a connection, with its permissions and memory, as far as the client gives credit. It can repeat the records
+ * that the client has not acknowledged. Nothing is stored. On the event loop.
+ */
 public final class CreditedReads {
     private static final int PAGE_RECORDS = 1_000;
     private static final int PAGE_BYTES = 256 << 10;
@@ -31,6 +34,7 @@ public final class CreditedReads {
     private final ToIntFunction<StoredRecord> receiver;
     private final LogFollower follower;
     private @Nullable Cursor cursor;
+    private ReaderPosition position = new ReaderPosition(0);
     private long credit;
 
     /** @param receiver passes a record to {@link OutgoingBytes#delivery}, and returns the credit that it has spent */
@@ -40,6 +44,7 @@ public final class CreditedReads {
             TopicPartition partition,
             ToIntFunction<StoredRecord> receiver,
             Consumer<Refusal> onFailure) {
+        connection.socket().takeMemory(ReaderPosition.BYTES_MAX);
         this.connection = connection;
         this.operations = operations;
         this.partition = partition;
@@ -49,8 +54,26 @@ public final class CreditedReads {
                 1, connection.context().connection(), () -> credit > 0, onFailure, connection.loop(), timer);
     }
 
-    /** Starts at an offset. The receiver gets nothing of a read that began before. */
-    public void moveTo(long offset) {
+    public void start(long offset) {
+        position = new ReaderPosition(offset);
+        moveTo(offset);
+    }
+
+    public void acknowledge(long offset, boolean isCumulative) {
+        position.acknowledge(offset, isCumulative);
+    }
+
+    public long firstUnacknowledged() {
+        return position.firstUnacknowledged();
+    }
+
+    /** No offsets stand for all that are not acknowledged. */
+    public void redeliver(List<Long> offsets) {
+        moveTo(position.redeliver(offsets));
+    }
+
+    /** The receiver gets nothing of a read that began before. */
+    private void moveTo(long offset) {
         endCursor();
         cursor = new Cursor(offset);
         follower.add(cursor, partition.getPartition());
@@ -62,7 +85,9 @@ public final class CreditedReads {
         follower.resume();
     }
 
+    /** Call it once. */
     public void close() {
+        connection.socket().releaseMemory(ReaderPosition.BYTES_MAX);
         endCursor();
         follower.stop();
     }
@@ -116,7 +141,9 @@ public final class CreditedReads {
                 if (ended.isDone() || credit <= 0) {
                     return new LogFollower.Page(record.getOffset(), response.getHighWatermark(), null);
                 }
-                credit -= receiver.applyAsInt(record);
+                if (position.take(record.getOffset())) {
+                    credit -= receiver.applyAsInt(record);
+                }
             }
             return new LogFollower.Page(response.getNextOffset(), response.getHighWatermark(), null);
         }

@@ -7,7 +7,7 @@ import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.CreditedReads;
 import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.message.RecordAttributes;
+import io.holdfast.node.gateway.OversizedRecords;
 import io.holdfast.node.request.Headers;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.LogServiceGrpc;
@@ -51,7 +51,6 @@ final class PulsarReader implements MessageSource {
     /** The offset of the start, if that is in a batch. */
     private long batched = NO_BATCH;
 
-    private ReaderPosition position = new ReaderPosition(0);
     private @Nullable HashCode key;
     private @Nullable CreditedReads reads;
 
@@ -80,7 +79,6 @@ final class PulsarReader implements MessageSource {
     public CompletableFuture<?> start() {
         key = names.claim(session.context(), partition(), consumer.subscription());
         Start start = chooseStart(names.seek(key));
-        session.connection().socket().takeMemory(ReaderPosition.BYTES_MAX);
         reads = new CreditedReads(
                 session.connection(),
                 session.gateway().core.operations(),
@@ -92,8 +90,7 @@ final class PulsarReader implements MessageSource {
                         offset -> {
                             if (!consumer.isClosed()) {
                                 names.forgetSeek(requireNonNull(key));
-                                position = new ReaderPosition(offset);
-                                requireNonNull(reads).moveTo(offset);
+                                requireNonNull(reads).start(offset);
                             }
                         },
                         session.connection().loop());
@@ -133,14 +130,11 @@ final class PulsarReader implements MessageSource {
     }
 
     private int deliver(StoredRecord stored) {
-        if (!position.take(stored.getOffset())) {
-            return 0;
-        }
         ByteString frame = frame(stored.getOffset(), stored.getRecord());
         session.deliver(
                 frame.size() <= PulsarFrame.FRAME_BYTES_MAX
                         ? frame
-                        : frame(stored.getOffset(), omitted(stored.getRecord())));
+                        : frame(stored.getOffset(), OversizedRecords.placeholder(stored.getRecord())));
         return stored.getOffset() == batched ? batchIndex + 1 : 1;
     }
 
@@ -151,15 +145,6 @@ final class PulsarReader implements MessageSource {
         List<Record> batch = new ArrayList<>(Collections.nCopies(batchIndex, Record.getDefaultInstance()));
         batch.add(record);
         return PulsarMessages.batchFrame(consumer.messageCommand(batched - batchIndex, 0), batch);
-    }
-
-    /** Stands for a record at which a client would close its connection. Without it, the client would wait for that last id. */
-    private static Record omitted(Record record) {
-        return Record.newBuilder()
-                .setEventTime(record.getEventTime())
-                .addHeaders(
-                        RecordAttributes.header("HOLDFAST_OMITTED_BYTES", Integer.toString(record.getSerializedSize())))
-                .build();
     }
 
     @Override
@@ -184,7 +169,8 @@ final class PulsarReader implements MessageSource {
     @Override
     public void acknowledge(CommandAck ack) {
         offsets(ack.getMessageIdsList())
-                .forEach(offset -> position.acknowledge(offset, ack.getAckType() == CommandAck.AckType.Cumulative));
+                .forEach(offset ->
+                        requireNonNull(reads).acknowledge(offset, ack.getAckType() == CommandAck.AckType.Cumulative));
     }
 
     @Override
@@ -194,7 +180,7 @@ final class PulsarReader implements MessageSource {
 
     @Override
     public void redeliver(CommandRedeliverUnacknowledgedMessages command) {
-        requireNonNull(reads).moveTo(position.redeliver(isShared ? offsets(command.getMessageIdsList()) : List.of()));
+        requireNonNull(reads).redeliver(isShared ? offsets(command.getMessageIdsList()) : List.of());
     }
 
     @Override
@@ -208,7 +194,7 @@ final class PulsarReader implements MessageSource {
 
     @Override
     public CompletableFuture<Long> firstUnacknowledged() {
-        return CompletableFuture.completedFuture(position.firstUnacknowledged());
+        return CompletableFuture.completedFuture(requireNonNull(reads).firstUnacknowledged());
     }
 
     @Override
@@ -223,7 +209,6 @@ final class PulsarReader implements MessageSource {
         }
         if (reads != null) {
             reads.close();
-            session.connection().socket().releaseMemory(ReaderPosition.BYTES_MAX);
         }
         return CompletableFuture.completedFuture(null);
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.OversizedRecords;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.v1.ErrorReason;
@@ -79,7 +80,7 @@ record Pull(
                 next = stored.getOffset();
                 break;
             }
-            RocketMqMessage message = deliverable(topicId, stored);
+            RocketMqMessage message = RocketMqMessage.of(topicId, deliverable(stored));
             if (filter.condition().test(message.properties())) {
                 messages.add(message);
                 encoded.add(MessageCodec.encode(
@@ -96,16 +97,12 @@ record Pull(
                 messages);
     }
 
-    /** A property replaces a body that no client can receive. */
-    private static RocketMqMessage deliverable(long topicId, StoredRecord stored) {
-        RocketMqMessage message = RocketMqMessage.of(topicId, stored);
-        if (message.body().size() <= BODY_BYTES_MAX) {
-            return message;
-        }
-        message.properties()
-                .put("HOLDFAST_OMITTED_BYTES", Integer.toString(message.body().size()));
-        return new RocketMqMessage(
-                message.flag(), message.bornMs(), message.reconsumeTimes(), message.properties(), ByteString.EMPTY);
+    private static StoredRecord deliverable(StoredRecord stored) {
+        return stored.getRecord().getValue().size() <= BODY_BYTES_MAX
+                ? stored
+                : stored.toBuilder()
+                        .setRecord(OversizedRecords.placeholder(stored.getRecord()))
+                        .build();
     }
 
     /** The answer without messages, for a queue with these bounds. */

@@ -1,4 +1,4 @@
-package io.holdfast.protocols.pulsar;
+package io.holdfast.node.gateway;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -6,7 +6,7 @@ import com.google.common.collect.TreeRangeSet;
 import java.util.Iterator;
 import java.util.List;
 
-/** Which offsets a subscription that is not durable has yet to deliver, and which its client has not acknowledged. One thread. */
+/** Which offsets a reader without a group has yet to deliver, and which its client has not acknowledged. One thread. */
 final class ReaderPosition {
     /** Beyond that, the oldest gap is forgotten, so a redelivery repeats messages that were acknowledged. */
     static final int RANGES_MAX = 64;

@@ -1,4 +1,4 @@
-package io.holdfast.protocols.pulsar;
+package io.holdfast.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
