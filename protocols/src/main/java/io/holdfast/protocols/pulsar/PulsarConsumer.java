@@ -167,10 +167,11 @@ final class PulsarConsumer {
 
     /** The offset can be outside the log. In a seek, the first bit of {@code ack_set} is the index in a producer's batch. */
     Start startAt(MessageIdData messageId) {
-        if (messageId.getLedgerId() > topicId) {
+        if (messageId.getLedgerId() == Long.MAX_VALUE) {
             return Start.newBuilder().setLatest(true).build();
         }
-        if (messageId.getLedgerId() < topicId || messageId.getEntryId() < 0) {
+        // A copy of a topic can have a lower id than its original, so no other ledger may skip messages.
+        if (messageId.getLedgerId() != topicId || messageId.getEntryId() < 0) {
             return Start.newBuilder().setEarliest(true).build();
         }
         BitSet unread = BitSet.valueOf(IntStream.range(0, messageId.getAckSetsCount())
