@@ -520,6 +520,30 @@ class MirrorIT {
     }
 
     @Test
+    void shouldFollowTheExcludedPartitionsOfAGroup() throws Exception {
+        QueueGroupAdmin groups = first.client().queueGroups();
+        QueueGroupAdmin copies = second.client().queueGroups();
+        first.client().topics().create("partly", 2, 1);
+        groups.create(
+                "partly",
+                "g",
+                QueueGroupConfig.builder().excludedPartitions(List.of(1)).build());
+        try (var mirror = second.mirror(first, "partly")) {
+            await(
+                    "the group",
+                    PATIENCE,
+                    () -> copies.list().stream()
+                            .anyMatch(
+                                    group -> group.config().excludedPartitions().contains(1)));
+        }
+        groups.update("partly", "g", config -> config.excludedPartitions(List.of()));
+
+        second.promote(first, "partly");
+
+        assertThat(copies.get("partly", "g").config().excludedPartitions()).isEmpty();
+    }
+
+    @Test
     void shouldFollowQueuesThatEndByThemselves() throws Exception {
         ExchangeAdmin exchanges = first.client().exchanges();
         Map<String, Object> expires = Map.of("x-expires", 3_600_000L);

@@ -8,6 +8,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.chaos.workload.PulsarCommand;
+import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.TableView;
+import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +121,29 @@ class PulsarIT {
         assertThat(next(second).getValue()).isEqualTo("c");
         second.seek(MessageId.earliest);
         assertThat(consume(second, 3)).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void shouldCloseTheConsumersOfAllNodesAtASeek() throws Exception {
+        try (PulsarSocket seeking = new PulsarSocket(cluster.pulsarAddress(1), PATIENCE);
+                PulsarSocket other = new PulsarSocket(cluster.pulsarAddress(2), PATIENCE)) {
+            PulsarCommand seek = PulsarCommand.of(Type.SEEK);
+            seek.command()
+                    .setSeek()
+                    .setRequestId(1)
+                    .setConsumerId(seeking.subscribe("sought", "s"))
+                    .setMessagePublishTime(0);
+            send("sought", "a", "b");
+            other.finish(other.ask(PulsarCommand.flow(other.subscribe("sought", "s"), 1)));
+            assertThat(other.next().body()).isEqualTo("b");
+
+            seeking.ask(seek).expect(Type.CLOSE_CONSUMER);
+            seeking.next().expect(Type.SUCCESS);
+
+            other.next().expect(Type.CLOSE_CONSUMER);
+            other.write(PulsarCommand.flow(other.subscribe("sought", "s"), 2));
+            assertThat(List.of(other.next().body(), other.next().body())).containsExactly("a", "b");
+        }
     }
 
     @Test

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.chaos.workload.PulsarCommand;
 import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Position;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import java.io.EOFException;
@@ -309,6 +311,89 @@ class PulsarSubscriptionsIT {
         consumer.unsubscribe();
 
         assertThat(client.queueGroups().list(topic)).isEmpty();
+    }
+
+    @Test
+    void shouldUnsubscribeFromOnePartitionAndKeepTheBacklogOfOthers() throws Exception {
+        String whole = topic;
+        client.topics().create(whole, 3, 1);
+        topic = whole + "-partition-0";
+        consumer(SubscriptionType.Shared).subscribe().close();
+        send("kept");
+        topic = whole + "-partition-1";
+        Consumer<String> leaving = consumer(SubscriptionType.Shared).subscribe();
+        send("dropped");
+
+        leaving.unsubscribe();
+        cluster.restart(1);
+        send("unwanted");
+
+        assertThat(client.queueGroups().describe(whole, GROUP).partitions())
+                .map(one -> one.ready())
+                .containsExactly(1L, 0L, 0L);
+        Consumer<String> again = consumer(SubscriptionType.Shared).subscribe();
+        send("new");
+        expect(again, "new");
+        again.unsubscribe(true);
+        topic = whole + "-partition-0";
+        Consumer<String> last = consumer(SubscriptionType.Shared).subscribe();
+        expect(last, "kept");
+        last.unsubscribe();
+        assertThat(client.queueGroups().list(whole)).isEmpty();
+    }
+
+    @Test
+    void shouldStartInEachPartitionWhereItsFirstConsumerAsks() throws Exception {
+        String whole = topic;
+        client.topics().create(whole, 2, 1);
+        topic = whole + "-partition-1";
+        send("early");
+        topic = whole + "-partition-0";
+        consumer(SubscriptionType.Shared).subscribe().close();
+
+        topic = whole + "-partition-1";
+        expect(
+                consumer(SubscriptionType.Shared)
+                        .subscriptionInitialPosition(SubscriptionInitialPosition.Earliest)
+                        .subscribe(),
+                "early");
+    }
+
+    @Test
+    void shouldKeepNoMessagesOfAPartitionThatItDoesNotName() throws Exception {
+        String whole = topic;
+        client.topics()
+                .create(
+                        whole,
+                        TopicConfig.builder()
+                                .partitions(2)
+                                .settled(SettledRetention.INTEREST)
+                                .build());
+        topic = whole + "-partition-0";
+        consumer(SubscriptionType.Shared).subscribe().close();
+        topic = whole + "-partition-1";
+        Consumer<String> other =
+                consumer(SubscriptionType.Shared).subscriptionName("other").subscribe();
+        send("a");
+        assertThat(client.queueLeases(whole, GROUP, "native").poll(1, Duration.ZERO, null))
+                .isEmpty();
+
+        other.acknowledge(expect(other, "a"));
+
+        await(
+                "the deletion",
+                PATIENCE,
+                () -> client.topics().offset(TopicPartition.of(whole, 1), Position.earliest()) == 1);
+    }
+
+    @Test
+    void shouldSkipNothingForTheIdOfAnotherCluster() throws Exception {
+        long ledger = ((MessageIdAdv) send("a").get(0)).getLedgerId();
+        Consumer<String> consumer = consumer(SubscriptionType.Exclusive).subscribe();
+
+        consumer.seek(new MessageIdImpl(ledger + 1, 0, -1));
+
+        expect(consumer, "a");
     }
 
     @Test

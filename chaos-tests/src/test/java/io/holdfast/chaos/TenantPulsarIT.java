@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.workload.PulsarCommand;
 import io.holdfast.chaos.workload.PulsarSocket;
+import io.holdfast.client.QueueGroupConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,44 @@ class TenantPulsarIT extends TenantConnections {
                         bank.ask(PulsarCommand.flow(consumer, 2)).body(),
                         bank.next().body()))
                 .containsExactly("first", "second");
+    }
+
+    @Test
+    void shouldDemandPermissionsToSubscribeAndUnsubscribeInAPartition() throws IOException {
+        client.topics().create("guarded", 2, 1);
+        client.queueGroups()
+                .create(
+                        "guarded",
+                        "s",
+                        QueueGroupConfig.builder()
+                                .excludedPartitions(List.of(1))
+                                .build());
+        client.security().createUser("worker", PASSWORD, List.of());
+        administer("holdfast permission grant worker consume guarded --group s");
+        PulsarSocket worker = keep(secured.pulsar(client, "worker"));
+        PulsarCommand unsubscribe = PulsarCommand.of(Type.UNSUBSCRIBE);
+        unsubscribe
+                .command()
+                .setUnsubscribe()
+                .setRequestId(1)
+                .setConsumerId(worker.subscribe("guarded-partition-0", "s"));
+
+        assertThat(List.of(unsubscribe, PulsarCommand.subscribe(2, "guarded-partition-1", "s")))
+                .map(request -> worker.ask(request).summary())
+                .allMatch(answer -> answer.startsWith("AuthorizationError"));
+    }
+
+    @Test
+    void shouldDeliverToAUserWithARateLimit() throws IOException {
+        client.security().updateUser(SHOP, user -> user.consumeBytesPerSecond(1_000_000));
+        try (PulsarSocket shop = secured.pulsar(client, SHOP)) {
+            long consumer = shop.subscribe("shop.limited", "shop.s");
+            shop.publish("shop.limited", "a");
+
+            assertThat(shop.ask(PulsarCommand.flow(consumer, 1)).body()).isEqualTo("a");
+        } finally {
+            client.security().updateUser(SHOP, user -> user.consumeBytesPerSecond(0));
+        }
     }
 
     @Test

@@ -407,6 +407,25 @@ class ChosenRestoreTest {
     }
 
     @Test
+    void shouldRestoreTheExcludedPartitionsOfAGroup() {
+        client.topics().create("t", 3, 1);
+        client.queueGroups()
+                .create(
+                        "t",
+                        "g",
+                        QueueGroupConfig.builder()
+                                .excludedPartitions(List.of(2, 0, 2, 9))
+                                .build());
+        backup("create");
+        clear();
+
+        backup("restore");
+
+        assertThat(client.queueGroups().get("t", "g").config().excludedPartitions())
+                .containsExactly(0, 2);
+    }
+
+    @Test
     void shouldNotResumeALastingTopicInAnEphemeralOne() {
         create("t", "a");
         backup("create");

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param delayAfterLease a record whose lease has expired waits for the retry delay. Otherwise it is delivered again at once
  * @param streamConsumer makes a new group a consumer of JetStream. null: it is none, or in an update: this stays as it is
  * @param ephemeral a new group is deleted when it has no consumers, after at most 30 s. An update cannot change it
+ * @param excludedPartitions the group delivers and keeps no records of these. Empty in a whole new configuration: they stay as they are
  */
 public record QueueGroupConfig(
         @Nullable Position start,
@@ -73,10 +74,12 @@ public record QueueGroupConfig(
         @Nullable PushConfig push,
         boolean delayAfterLease,
         @Nullable StreamConsumerConfig streamConsumer,
-        boolean ephemeral) {
+        boolean ephemeral,
+        List<Integer> excludedPartitions) {
 
     public QueueGroupConfig {
         subjects = List.copyOf(subjects);
+        excludedPartitions = List.copyOf(excludedPartitions);
         filter = "".equals(filter) ? null : filter;
         deadLetterTopic = "".equals(deadLetterTopic) ? null : deadLetterTopic;
     }
@@ -183,6 +186,68 @@ public record QueueGroupConfig(
                 false);
     }
 
+    /** Without {@code excludedPartitions}. */
+    public QueueGroupConfig(
+            @Nullable Position start,
+            @Nullable Duration lease,
+            int failuresMax,
+            @Nullable Duration retryDelay,
+            @Nullable Duration retryDelayMax,
+            int inFlightMax,
+            int memberInFlightMax,
+            QueueOrder order,
+            boolean discardDead,
+            boolean paused,
+            QueuePriority priority,
+            @Nullable Duration leaseTotalMax,
+            List<String> subjects,
+            boolean unlimitedFailures,
+            @Nullable Duration ttl,
+            boolean expireEagerly,
+            @Nullable Long backlogMax,
+            @Nullable Long backlogBytesMax,
+            QueueOverflow overflow,
+            boolean deadLetterDropped,
+            @Nullable DeadLetterExchange deadLetterExchange,
+            int priorityMax,
+            @Nullable String filter,
+            @Nullable String deadLetterTopic,
+            @Nullable PushConfig push,
+            boolean delayAfterLease,
+            @Nullable StreamConsumerConfig streamConsumer,
+            boolean ephemeral) {
+        this(
+                start,
+                lease,
+                failuresMax,
+                retryDelay,
+                retryDelayMax,
+                inFlightMax,
+                memberInFlightMax,
+                order,
+                discardDead,
+                paused,
+                priority,
+                leaseTotalMax,
+                subjects,
+                unlimitedFailures,
+                ttl,
+                expireEagerly,
+                backlogMax,
+                backlogBytesMax,
+                overflow,
+                deadLetterDropped,
+                deadLetterExchange,
+                priorityMax,
+                filter,
+                deadLetterTopic,
+                push,
+                delayAfterLease,
+                streamConsumer,
+                ephemeral,
+                List.of());
+    }
+
     public static Builder builder() {
         return new Builder();
     }
@@ -218,6 +283,7 @@ public record QueueGroupConfig(
         builder.push = push;
         builder.streamConsumer = streamConsumer;
         builder.ephemeral = ephemeral;
+        builder.excludedPartitions = excludedPartitions;
         return builder;
     }
 
@@ -251,6 +317,7 @@ public record QueueGroupConfig(
         private @Nullable PushConfig push;
         private @Nullable StreamConsumerConfig streamConsumer;
         private boolean ephemeral;
+        private List<Integer> excludedPartitions = List.of();
 
         private Builder() {}
 
@@ -398,6 +465,11 @@ public record QueueGroupConfig(
             return this;
         }
 
+        public Builder excludedPartitions(List<Integer> excludedPartitions) {
+            this.excludedPartitions = excludedPartitions;
+            return this;
+        }
+
         public QueueGroupConfig build() {
             return new QueueGroupConfig(
                     start,
@@ -427,7 +499,8 @@ public record QueueGroupConfig(
                     push,
                     delayAfterLease,
                     streamConsumer,
-                    ephemeral);
+                    ephemeral,
+                    excludedPartitions);
         }
     }
 }

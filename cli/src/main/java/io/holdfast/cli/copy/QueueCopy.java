@@ -67,6 +67,9 @@ public final class QueueCopy {
             configure(group, null);
         } else if (!config.equals(withoutStart(known.group()))) {
             client.queueGroups().update(to.name(), group.name(), config);
+            // A whole configuration does not clear them.
+            client.queueGroups()
+                    .update(to.name(), group.name(), now -> now.excludedPartitions(config.excludedPartitions()));
         }
         String key = to.name() + "/" + group.name();
         byte[] entry = from.projects().get(key);

@@ -11,6 +11,7 @@ import io.holdfast.node.config.Numbers;
 import io.holdfast.node.config.Units;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
@@ -111,9 +113,11 @@ public final class ConfigText {
             return texts(node, place);
         }
         if (component.getType() == List.class) {
-            return ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0] == Duration.class
-                    ? durations(node, place)
-                    : list(node, place);
+            Type item = ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0];
+            if (item == Integer.class) {
+                return list(node, place, text -> (int) Numbers.whole(text, 0, Integer.MAX_VALUE));
+            }
+            return item == Duration.class ? list(node, place, Units::longDuration) : list(node, place);
         }
         if (!node.isValueNode()) {
             throw new ConfigException(place + ": expected a single value");
@@ -154,9 +158,9 @@ public final class ConfigText {
         }
     }
 
-    private static List<Duration> durations(JsonNode node, String place) {
+    private static <T> List<T> list(JsonNode node, String place, Function<String, T> parse) {
         try {
-            return list(node, place).stream().map(Units::longDuration).toList();
+            return list(node, place).stream().map(parse).toList();
         } catch (IllegalArgumentException e) {
             throw new ConfigException(place + ": " + e.getMessage());
         }

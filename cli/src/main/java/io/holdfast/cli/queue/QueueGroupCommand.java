@@ -99,6 +99,9 @@ public abstract class QueueGroupCommand extends CommandGroup {
                 + TimeSpans.text(config.retryDelay()) + " to " + TimeSpans.text(config.retryDelayMax())
                 + (config.subjects().isEmpty() ? "" : ", only subjects " + String.join(",", config.subjects()))
                 + (config.filter() == null ? "" : ", only records with " + config.filter())
+                + (config.excludedPartitions().isEmpty()
+                        ? ""
+                        : ", without the partitions " + config.excludedPartitions())
                 + BacklogOptions.text(config)
                 + PushOptions.text(config.push())
                 + (config.paused() ? ", PAUSED" : ""));

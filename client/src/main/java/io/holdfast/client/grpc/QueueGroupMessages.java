@@ -45,6 +45,8 @@ public final class QueueGroupMessages {
             case QueueConfig.FILTER_FIELD_NUMBER -> config.filter() != null;
             case QueueConfig.STREAM_CONSUMER_FIELD_NUMBER -> config.streamConsumer() != null;
             case QueueConfig.EPHEMERAL_FIELD_NUMBER -> config.ephemeral();
+            case QueueConfig.EXCLUDED_PARTITIONS_FIELD_NUMBER ->
+                !config.excludedPartitions().isEmpty();
             default -> true;
         });
     }
@@ -100,6 +102,7 @@ public final class QueueGroupMessages {
                         config.hasStreamConsumer() ? StreamMessages.fromProto(config.getStreamConsumer()) : null)
                 .delayAfterLease(config.getDelayAfterLease())
                 .ephemeral(config.getEphemeral())
+                .excludedPartitions(config.getExcludedPartitionsList())
                 .unlimitedFailures(config.getUnlimitedFailures())
                 .ttl(CommonMessages.ifSet(config.hasTtl(), config.getTtl()))
                 .expireEagerly(config.getExpireEagerly())
@@ -158,6 +161,7 @@ public final class QueueGroupMessages {
                 .setFilter(Objects.requireNonNullElse(config.filter(), ""))
                 .setDelayAfterLease(config.delayAfterLease())
                 .setEphemeral(config.ephemeral())
+                .addAllExcludedPartitions(config.excludedPartitions())
                 .setUnlimitedFailures(config.unlimitedFailures())
                 .setPriority(io.holdfast.v1.QueuePriority.valueOf("QUEUE_PRIORITY_" + config.priority()));
         Optional.ofNullable(config.streamConsumer())

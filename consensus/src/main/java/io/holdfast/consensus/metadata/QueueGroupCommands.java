@@ -6,9 +6,12 @@ import io.holdfast.internal.v1.DeleteGroupCommand;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataResult;
+import io.holdfast.internal.v1.PartitionOfGroup;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateGroupCommand;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The metadata commands about queue groups. */
@@ -28,7 +31,11 @@ final class QueueGroupCommands {
         return switch (command.getCommandCase()) {
             case CREATE_GROUP -> commands.create(command.getCreateGroup());
             case UPDATE_GROUP -> commands.update(command.getUpdateGroup());
-            case DELETE_GROUP -> commands.delete(command.getDeleteGroup());
+            case DELETE_GROUP ->
+                command.getDeleteGroup().hasOnly()
+                        ? commands.exclude(command.getDeleteGroup())
+                        : commands.delete(command.getDeleteGroup());
+            case INCLUDE_PARTITION -> commands.setExcluded(command.getIncludePartition(), false);
             default -> null;
         };
     }
@@ -125,6 +132,34 @@ final class QueueGroupCommands {
                 .build();
         context.reply().setGroup(group);
         return image.with(context.index(), groups.with(group));
+    }
+
+    private MetadataImage exclude(DeleteGroupCommand command) {
+        MetadataImage after = setExcluded(command.getOnly(), true);
+        GroupRow group = after.groups().get(command.getOnly().getGroupId());
+        TopicRow topic = image.topic(command.getTopic());
+        return group != null
+                        && topic != null
+                        && group.getConfig().getExcludedPartitionsCount() == topic.getAssignmentsCount()
+                ? delete(command)
+                : after;
+    }
+
+    private MetadataImage setExcluded(PartitionOfGroup place, boolean isExcluded) {
+        GroupRow existing = groups.get(place.getGroupId());
+        if (existing == null) {
+            context.refuse(MetadataResult.METADATA_RESULT_GROUP_NOT_FOUND);
+            return image;
+        }
+        Set<Integer> excluded = new TreeSet<>(existing.getConfig().getExcludedPartitionsList());
+        if (isExcluded) {
+            excluded.add(place.getPartition());
+        } else {
+            excluded.remove(place.getPartition());
+        }
+        GroupRow.Builder group = existing.toBuilder().setVersion(context.index());
+        group.getConfigBuilder().clearExcludedPartitions().addAllExcludedPartitions(excluded);
+        return image.with(context.index(), groups.with(group.build()));
     }
 
     MetadataImage delete(DeleteGroupCommand command) {

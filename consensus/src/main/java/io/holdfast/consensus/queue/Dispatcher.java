@@ -118,9 +118,16 @@ final class Dispatcher {
     @Nullable
     QueuePolicy policy(long groupId) {
         QueuePolicy policy = policies.of(groupId);
+        if (policy != null && isExcludedFrom(groupId)) {
+            return policy.holding(HeldKeys.ALL);
+        }
         return policy != null && QueuePolicy.keepsOrder(policy.order())
                 ? policy.holding(policies.heldKeys(groupId, partition.group()))
                 : policy;
+    }
+
+    boolean isExcludedFrom(long groupId) {
+        return policies.excludes(groupId, partition.group().partition());
     }
 
     /** The operation that starts a group in this partition at an offset. */

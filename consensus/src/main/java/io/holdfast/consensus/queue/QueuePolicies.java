@@ -13,6 +13,11 @@ public interface QueuePolicies {
     /** The keys of which a group that keeps an order must not get records from a partition yet. */
     HeldKeys heldKeys(long groupId, GroupId partition);
 
+    /** Whether a group wants no records of a partition. */
+    default boolean excludes(long groupId, int partition) {
+        return false;
+    }
+
     /** Whether failed records take turns with the others: see {@link RetryRound}. Otherwise they always come first. */
     boolean retriesInRounds(long groupId);
 

@@ -11,6 +11,7 @@ import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
 import io.holdfast.v1.StreamConsumerConfig;
+import java.util.Collections;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,11 @@ public record QueuePolicy(
     /** The longest duration of a lease of the group, including all extensions. */
     public static long leaseTotalMaxMs(QueueConfig config) {
         return config.hasLeaseTotalMax() ? Durations.toMillis(config.getLeaseTotalMax()) : LEASE_TOTAL_MAX_MS_DEFAULT;
+    }
+
+    /** @param config as stored, with its partitions in order */
+    public static boolean excludes(QueueConfig config, int partition) {
+        return Collections.binarySearch(config.getExcludedPartitionsList(), partition) >= 0;
     }
 
     /** The same policy for a partition that must hold back keys. A group that does not look at keys then gets no records at all. */

@@ -88,6 +88,16 @@ public final class QueueViews {
     private record Counted(io.holdfast.v1.QueuePartition view, long ahead) {}
 
     private Counted count(long groupId) {
+        if (dispatcher.isExcludedFrom(groupId)) {
+            long end = partition.stableOffset();
+            return new Counted(
+                    io.holdfast.v1.QueuePartition.newBuilder()
+                            .setFloor(end)
+                            .setNext(end)
+                            .setEnd(end)
+                            .build(),
+                    0);
+        }
         long now = clock.nowMs();
         long floor = floor(groupId);
         long recordsEnd = partition.recordsEnd(partition.stableOffset()); // aborted records after it are no work
@@ -140,6 +150,9 @@ public final class QueueViews {
     public PeekedRecords peek(long groupId, PeekTerms terms) {
         MatchSearch search = search(groupId);
         Peek peek = new Peek(terms, records, clock.nowMs(), search != null);
+        if (dispatcher.isExcludedFrom(groupId)) {
+            return peek.read(List.of());
+        }
         long begin = floor(groupId);
         if (search == null) {
             return peek.read(partition.ask(table ->
@@ -174,6 +187,9 @@ public final class QueueViews {
      * @param firstHash lowest {@link io.holdfast.record.KeyHash} of the new partition
      */
     public HeldKeys heldKeys(long groupId, long endOffset, long firstHash) {
+        if (dispatcher.isExcludedFrom(groupId)) {
+            return HeldKeys.NONE;
+        }
         QueuePolicy policy = dispatcher.policy(groupId);
         // The keys of records from the stable offset on cannot be read yet.
         if (policy == null
@@ -226,6 +242,12 @@ public final class QueueViews {
 
     /** Explains the state of a record in a group, the reason, and what will happen next. */
     public ExplainRecordResponse explain(long groupId, long offset) {
+        if (dispatcher.isExcludedFrom(groupId)) {
+            return ExplainRecordResponse.newBuilder()
+                    .setPhase(RecordPhase.RECORD_PHASE_SETTLED)
+                    .addExplanation("The group excludes this partition, and delivers none of its records.")
+                    .build();
+        }
         ExplainRecordResponse held = TransactionHolds.explain(partition, groupId, offset);
         if (held != null) {
             return held;

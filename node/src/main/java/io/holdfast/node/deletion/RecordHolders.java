@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.GroupSnapshotRow;
@@ -175,6 +176,8 @@ public final class RecordHolders {
 
     private List<Long> queueGroups(PartitionReplica replica) {
         return state.image().groupsUsing(replica.group().group()).stream()
+                .filter(group -> !QueuePolicy.excludes(
+                        group.getConfig(), replica.group().group().partition()))
                 .map(GroupRow::getGroupId)
                 .toList();
     }

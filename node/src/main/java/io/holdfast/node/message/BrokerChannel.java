@@ -2,6 +2,7 @@ package io.holdfast.node.message;
 
 import io.holdfast.node.message.BrokerSession.Published;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Start;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +41,16 @@ public interface BrokerChannel {
      */
     CompletableFuture<Void> accept(String queue, int partition, List<Long> offsets, boolean isCumulative);
 
-    /** The consumers of a queue group on all nodes, in the partition that has most. */
-    CompletableFuture<Integer> countConsumers(String queue);
+    /** Starts a queue group in a partition, if it excludes that one. Needs the permission to create the group. */
+    CompletableFuture<?> include(String queue, int partition, Start from);
+
+    /**
+     * Drops the backlog of a queue group in a partition, and ends the consumers that are bound to it. The group ends with its last
+     * partition. Needs the permission to delete the group.
+     *
+     * @param consumersMax with more consumers in the partition, it fails with IN_USE
+     */
+    CompletableFuture<?> exclude(String queue, int partition, int consumersMax);
 
     /** Fails unless the queue exists, and the user may take its messages. */
     CompletableFuture<?> checkMayConsume(String queue);

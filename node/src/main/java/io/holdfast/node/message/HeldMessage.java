@@ -12,6 +12,11 @@ import java.util.concurrent.CompletableFuture;
 public interface HeldMessage {
     BrokerMessage message();
 
+    /** Before {@link #takeRecord} and {@link #passedOn}. */
+    default int bodyBytes() {
+        return message().body().size();
+    }
+
     /** The content as the topic has it, instead of {@link #message}. It can be called only once, and only in a logged queue. */
     default Record takeRecord() {
         throw new IllegalStateException("a message that is only in memory has no record");

@@ -101,6 +101,9 @@ public final class GroupConfigs {
                 || full.getPriorityValue() > QueuePriority.QUEUE_PRIORITY_IGNORED_VALUE) {
             throw Refusal.invalid("use another group for a filter, an order or priorities: a stream_consumer has none");
         }
+        if (full.getExcludedPartitionsCount() > 0) {
+            throw Refusal.invalid("exclude no partition: a stream_consumer has only one");
+        }
         number("the number of expiry_delays", consumer.getExpiryDelaysCount(), 0, EXPIRY_DELAYS_MAX);
         consumer.getExpiryDelaysList().forEach(delay -> Bounds.millis("expiry_delays", delay, 0, RETRY_DELAY_MS_MAX));
         Bounds.millis("idle_max", consumer.getIdleMax(), 0, 1000 * TopicSettings.SECONDS_MAX);

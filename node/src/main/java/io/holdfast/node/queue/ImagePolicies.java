@@ -56,6 +56,12 @@ public final class ImagePolicies implements QueuePolicies {
         return gates.heldKeys(groupId, partition);
     }
 
+    @Override
+    public boolean excludes(long groupId, int partition) {
+        GroupRow group = state.image().groups().get(groupId);
+        return group != null && QueuePolicy.excludes(group.getConfig(), partition);
+    }
+
     /** Subscriptions of Pub/Sub and groups that push do. */
     @Override
     public boolean retriesInRounds(long groupId) {

@@ -154,7 +154,7 @@ public final class LocalQueues {
         return fresh(groupId, partition, queues -> queues.coordinator().views().explain(groupId, offset));
     }
 
-    CompletableFuture<SoughtPartition> seek(SeekPartitionRequest request) {
+    public CompletableFuture<SoughtPartition> seek(SeekPartitionRequest request) {
         long groupId = request.getGroupId();
         int partition = request.getPartition();
         GroupRow group = group(groupId);

@@ -161,7 +161,7 @@ final class QueueGroupDirectory {
             memory.grow(StateKind.METADATA, MetadataSizes.QUEUE_GROUP_BYTES);
         }
         CreateGroupCommand.Builder create =
-                CreateGroupCommand.newBuilder().setTopic(topic).setName(name).setConfig(GroupConfigs.complete(config));
+                CreateGroupCommand.newBuilder().setTopic(topic).setName(name).setConfig(complete(topic, config));
         if (entry != null) {
             create.setEntry(ProjectEntries.checked(name, entry));
         }
@@ -171,6 +171,18 @@ final class QueueGroupDirectory {
                         topic,
                         name,
                         MetadataCommand.newBuilder().setCreateGroup(create).build()));
+    }
+
+    private QueueConfig complete(String topic, QueueConfig config) {
+        TopicRow row = state.image().topic(topic);
+        return GroupConfigs.complete(config).toBuilder()
+                .clearExcludedPartitions()
+                .addAllExcludedPartitions(config.getExcludedPartitionsList().stream()
+                        .filter(partition -> row != null && partition >= 0 && partition < row.getAssignmentsCount())
+                        .distinct()
+                        .sorted()
+                        .toList())
+                .build();
     }
 
     /** Only a change of what reaches beyond the group needs the permissions for it, and an allowed host. */
@@ -271,7 +283,7 @@ final class QueueGroupDirectory {
                         MetadataCommand.newBuilder()
                                 .setUpdateGroup(update.setTopic(request.getTopic())
                                         .setName(request.getName())
-                                        .setConfig(GroupConfigs.complete(config.build()))
+                                        .setConfig(complete(request.getTopic(), config.build()))
                                         .setExpectedVersion(before.getVersion()))
                                 .build())
                 .thenCompose(reply -> {

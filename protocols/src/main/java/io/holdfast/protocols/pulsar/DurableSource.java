@@ -12,7 +12,6 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.LinkCredit;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.PartitionTerms;
-import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.UnsentMessages;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.DeclaredNames;
@@ -48,8 +47,10 @@ final class DurableSource implements MessageSource, MessageReceiver {
     private final NavigableMap<Long, HeldMessage> held = new TreeMap<>();
     private @Nullable CompletableFuture<BrokerSession> session;
     private @Nullable BrokerChannel channel;
-    private @Nullable QueueConsumer admitted;
     private boolean isStandby;
+
+    /** Completes with whether the client has unsubscribed, once that is known. */
+    private CompletableFuture<Boolean> unsubscribed = CompletableFuture.completedFuture(false);
 
     /** The acknowledgements by offset so far. It fails if the last one fails. */
     private CompletableFuture<Void> accepted = CompletableFuture.completedFuture(null);
@@ -96,7 +97,7 @@ final class DurableSource implements MessageSource, MessageReceiver {
             return CompletableFuture.completedFuture(null);
         }
         channel = opened.newChannel(connection.consumers());
-        return channel.consume(subscription.queue(), options, this).thenAccept(running -> admitted = running);
+        return CompletableFuture.allOf(channel.consume(subscription.queue(), options, this));
     }
 
     private BrokerChannel channel() {
@@ -227,52 +228,32 @@ final class DurableSource implements MessageSource, MessageReceiver {
         return afterAcknowledgements().thenCompose(ok -> subscription.floor());
     }
 
-    /** A client unsubscribes from each partition alone, so the last of its consumers deletes the group. */
     @Override
     public CompletableFuture<?> unsubscribe(boolean isForced) {
-        return subscription
-                .deleteIf(() -> isForced ? CompletableFuture.completedFuture(true) : leave())
-                .whenCompleteAsync(
-                        (ok, failure) -> {
-                            if (failure != null && admitted == null) {
-                                consumer.disconnect();
-                            }
-                        },
-                        connection.loop());
+        CompletableFuture<?> done = channel()
+                .exclude(subscription.queue(), consumer.topic().partition(), isForced ? Integer.MAX_VALUE : 1)
+                .exceptionally(failure -> {
+                    Refusal refusal = Errors.refusal(failure);
+                    return switch (refusal.reason()) {
+                        case ERROR_REASON_QUEUE_NOT_FOUND -> null;
+                        case ERROR_REASON_IN_USE -> throw new PulsarError(ServerError.MetadataError, refusal.message());
+                        default -> throw refusal;
+                    };
+                });
+        unsubscribed = done.handle((ok, failure) -> failure == null);
+        return done;
     }
 
-    /** Completes with whether it was the last consumer. */
-    private CompletableFuture<Boolean> leave() {
-        return countConsumers()
-                .thenComposeAsync(
-                        count -> {
-                            QueueConsumer running = admitted;
-                            if (count > 1 || running == null) {
-                                throw new PulsarError(
-                                        ServerError.MetadataError,
-                                        "close the other consumers of the subscription first");
-                            }
-                            admitted = null;
-                            return running.cancel();
-                        },
-                        connection.loop())
-                .thenCompose(ok -> countConsumers())
-                .thenApply(count -> count == 0);
-    }
-
-    private CompletableFuture<Integer> countConsumers() {
-        return channel().countConsumers(subscription.queue()).exceptionally(failure -> {
-            Refusal refusal = Errors.refusal(failure);
-            return switch (refusal.reason()) {
-                case ERROR_REASON_QUEUE_NOT_FOUND, ERROR_REASON_GROUP_NOT_FOUND -> 0;
-                default -> throw refusal;
-            };
-        });
-    }
-
+    /** A client that is disconnected subscribes again, which would undo its unsubscribe. */
     @Override
     public void ended(Refusal cause) {
-        connection.execute(consumer::disconnect);
+        connection.execute(() -> unsubscribed.thenAcceptAsync(
+                isGone -> {
+                    if (!isGone) {
+                        consumer.disconnect();
+                    }
+                },
+                connection.loop()));
     }
 
     @Override

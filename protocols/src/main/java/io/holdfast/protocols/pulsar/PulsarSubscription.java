@@ -3,13 +3,14 @@ package io.holdfast.protocols.pulsar;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayOperations;
+import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.CreateQueueGroupRequest;
-import io.holdfast.v1.DeleteQueueGroupRequest;
 import io.holdfast.v1.DescribeQueueGroupRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.QueueGroup;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePartition;
@@ -20,9 +21,10 @@ import io.holdfast.v1.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** The queue group of a durable subscription. It spans all partitions of its topic, and a client works on one at a time. Any thread. */
+/** The durable subscription of one partition. Those of a topic with the same name are one queue group, which excludes the rest. Any thread. */
 record PulsarSubscription(PulsarSession session, TopicPartition partition, String group) {
     /** Pulsar has no timeout for acknowledgements, so this is the longest that a group permits. */
     static final Duration UNACKNOWLEDGED_MAX = Duration.ofDays(30);
@@ -47,17 +49,35 @@ record PulsarSubscription(PulsarSession session, TopicPartition partition, Strin
         return partition.getTopic() + "::" + group;
     }
 
-    /** One that exists needs no permission. Dead letters are the client's work, so the group has no limit of failures. */
+    /** One that exists needs no permission. */
     CompletableFuture<Void> createIfAbsent(QueueOrder order, boolean isFromEarliest) {
-        if (session.gateway().core.catalog().findGroup(session.context(), partition.getTopic(), group) != null) {
-            return CompletableFuture.completedFuture(null);
-        }
+        Start start = (isFromEarliest
+                        ? Start.newBuilder().setEarliest(true)
+                        : Start.newBuilder().setLatest(true))
+                .build();
+        return (findGroup() == null ? createGroup(order, start) : CompletableFuture.allOf()).thenCompose(ok -> {
+            QueueGroup found = findGroup();
+            return found != null
+                            && found.getConfig().getExcludedPartitionsList().contains(partition.getPartition())
+                    ? include(start)
+                    : CompletableFuture.allOf();
+        });
+    }
+
+    private @Nullable QueueGroup findGroup() {
+        return session.gateway().core.catalog().findGroup(session.context(), partition.getTopic(), group);
+    }
+
+    /** Dead letters are the client's work, so the group has no limit of failures. */
+    private CompletableFuture<Void> createGroup(QueueOrder order, Start start) {
+        TopicView topic = session.gateway().core.catalog().topic(session.context(), partition.getTopic());
         QueueConfig.Builder config = QueueConfig.newBuilder()
                 .setOrder(order)
-                .setStart(
-                        isFromEarliest
-                                ? Start.newBuilder().setEarliest(true)
-                                : Start.newBuilder().setLatest(true))
+                .setStart(start)
+                .addAllExcludedPartitions(IntStream.range(0, topic == null ? 0 : topic.partitionCount())
+                        .filter(other -> other != partition.getPartition())
+                        .boxed()
+                        .toList())
                 .setUnlimitedFailures(true)
                 .setInFlightMax(IN_FLIGHT_MAX)
                 .setLeaseTotalMax(Durations.fromMillis(UNACKNOWLEDGED_MAX.toMillis()));
@@ -71,6 +91,18 @@ record PulsarSubscription(PulsarSession session, TopicPartition partition, Strin
                                 .setName(group)
                                 .setConfig(config)
                                 .build());
+    }
+
+    private CompletableFuture<Void> include(Start start) {
+        return session.gateway()
+                .broker
+                .open(session::context, DeclaredNames.ROOT, cause -> {})
+                .thenComposeAsync(
+                        opened -> CompletableFuture.allOf(
+                                        opened.newChannel(session.connection().consumers())
+                                                .include(queue(), partition.getPartition(), start))
+                                .whenComplete((ok, failure) -> opened.close()),
+                        session.connection().loop());
     }
 
     /** An offset outside the log stands for the nearer end. */
@@ -116,29 +148,6 @@ record PulsarSubscription(PulsarSession session, TopicPartition partition, Strin
                     }
                     return progress.getFloor();
                 });
-    }
-
-    /** @param condition is asked only if the client may delete the group */
-    CompletableFuture<Void> deleteIf(Supplier<CompletableFuture<Boolean>> condition) {
-        DeleteQueueGroupRequest request = DeleteQueueGroupRequest.newBuilder()
-                .setTopic(partition.getTopic())
-                .setName(group)
-                .build();
-        return operations()
-                .checked(
-                        session.context(),
-                        QueueGroupServiceGrpc.getDeleteQueueGroupMethod(),
-                        request,
-                        context -> condition
-                                .get()
-                                .thenCompose(isMet -> isMet
-                                        ? operations()
-                                                .callUnless(
-                                                        ErrorReason.ERROR_REASON_GROUP_NOT_FOUND,
-                                                        context,
-                                                        QueueGroupServiceGrpc.getDeleteQueueGroupMethod(),
-                                                        request)
-                                        : CompletableFuture.completedFuture(null)));
     }
 
     private GatewayOperations operations() {

@@ -7,6 +7,7 @@ import io.holdfast.consensus.queue.AcquireTerms;
 import io.holdfast.consensus.queue.LeasedRecord;
 import io.holdfast.consensus.queue.MemberDemand;
 import io.holdfast.consensus.queue.NonExpiringLeases;
+import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.queue.StandingCredit;
 import io.holdfast.internal.v1.AttendRequest;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,8 +91,10 @@ final class FeedCoordinator {
     private long term = -1;
     private boolean isCallingRoll;
     private boolean hadConsumers;
-    /** How many are running. */
-    private int seeks;
+    /** How many seeks and other changes of the position are running. */
+    private int changes;
+
+    private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
 
     /** The feed that has the turn of an exclusive group at the queue coordinator. */
     private @Nullable FeedState active;
@@ -124,11 +128,11 @@ final class FeedCoordinator {
             Attendance attendance = request.getAttendance();
             FeedState feedState = feedStates.of(attendance.getMember());
             if (attendance.getTerms().hasBound() && attendance.getConsumers() > 0) {
-                if (feedState.isSought) {
+                if (feedState.isSought || QueuePolicy.excludes(node.group().getConfig(), request.getPartition())) {
                     return CompletableFuture.completedFuture(
                             AttendResponse.newBuilder().setSought(true).build());
                 }
-                if (seeks > 0) {
+                if (changes > 0) {
                     throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "try again in a moment: a seek is running");
                 }
             }
@@ -266,21 +270,49 @@ final class FeedCoordinator {
                         .build();
     }
 
-    /** Ends the consumers of the bound feeds, and admits no new ones until the seek has ended. */
-    CompletableFuture<Long> fenced(Supplier<CompletableFuture<Long>> seek) {
+    /**
+     * Ends the consumers of the bound feeds, and admits no new ones until the seek has ended. It does not wait for a roll call, which a
+     * silent node delays: the feeds that it finds are dismissed before their first call.
+     */
+    <T> CompletableFuture<T> fenced(Supplier<CompletableFuture<T>> seek) {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            changes++;
+                            callRollIfDue();
+                            if (isCallingRoll) {
+                                delayed.add(0, this::dismissBound);
+                            }
+                            dismissBound();
+                            return feedStates.all().stream()
+                                    .filter(FeedState::isBound)
+                                    .map(feedState -> feedState.busy)
+                                    .toArray(CompletableFuture<?>[]::new);
+                        },
+                        serial::execute)
+                .thenCompose(CompletableFuture::allOf)
+                .thenComposeAsync(ok -> seek.get(), serial::execute)
+                .whenCompleteAsync((result, failure) -> changes--, serial::execute);
+    }
+
+    private void dismissBound() {
+        List<FeedState> bound =
+                feedStates.all().stream().filter(FeedState::isBound).toList();
+        bound.forEach(feedState -> feedState.isSought = true);
+        scheduler.end((feedState, take) -> feedState.isSought);
+        if (!bound.isEmpty()) {
+            node.rollCall();
+        }
+    }
+
+    /** Runs changes one by one, and admits no bound consumer meanwhile. Each gets the number of consumers. */
+    CompletableFuture<Void> inTurn(IntFunction<CompletableFuture<Void>> change) {
         return call(() -> {
-            List<FeedState> bound =
-                    feedStates.all().stream().filter(FeedState::isBound).toList();
-            bound.forEach(feedState -> feedState.isSought = true);
-            scheduler.end((feedState, take) -> feedState.isSought);
-            if (!bound.isEmpty()) {
-                node.rollCall();
-            }
-            seeks++;
-            return CompletableFuture.allOf(
-                            bound.stream().map(feedState -> feedState.busy).toArray(CompletableFuture[]::new))
-                    .thenComposeAsync(ok -> seek.get(), serial::execute)
-                    .whenCompleteAsync((from, failure) -> seeks--, serial::execute);
+            changes++;
+            CompletableFuture<Void> done = lastChange
+                    .thenComposeAsync(ok -> change.apply(feedStates.consumers()), serial::execute)
+                    .whenCompleteAsync((ok, failure) -> changes--, serial::execute);
+            lastChange = done.exceptionally(ofItsCaller -> null);
+            return done;
         });
     }
 
@@ -315,9 +347,7 @@ final class FeedCoordinator {
             return work.get();
         });
         serial.run(() -> {
-            if (!isCallingRoll && replica.queues().term() != term) {
-                callRoll();
-            }
+            callRollIfDue();
             if (isCallingRoll) {
                 delayed.add(() -> turn.complete(null));
             } else {
@@ -327,7 +357,10 @@ final class FeedCoordinator {
         return result;
     }
 
-    private void callRoll() {
+    private void callRollIfDue() {
+        if (isCallingRoll || replica.queues().term() == term) {
+            return;
+        }
         term = replica.queues().term();
         isCallingRoll = true;
         feedStates.all().forEach(feedState -> feedState.isReconciled = false);

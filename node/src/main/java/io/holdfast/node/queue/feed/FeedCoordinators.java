@@ -11,6 +11,8 @@ import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.ChangeInclusionRequest;
+import io.holdfast.internal.v1.ChangeInclusionResponse;
 import io.holdfast.internal.v1.CountQueueRequest;
 import io.holdfast.internal.v1.CountQueueResponse;
 import io.holdfast.internal.v1.GroupRow;
@@ -84,6 +86,7 @@ final class FeedCoordinators {
                 .unary(QueueFeedServiceGrpc.getTakeMethod(), (context, request) -> take(request))
                 .unary(QueueFeedServiceGrpc.getCountQueueMethod(), (context, request) -> count(request))
                 .unary(QueueFeedServiceGrpc.getSealQueueMethod(), (context, request) -> seal(request))
+                .unary(QueueFeedServiceGrpc.getChangeInclusionMethod(), (context, request) -> changeInclusion(request))
                 .unary(
                         QueueFeedServiceGrpc.getRollCallMethod(),
                         (context, request) -> CompletableFuture.completedFuture(ownFeeds.apply(request)))
@@ -144,6 +147,11 @@ final class FeedCoordinators {
                 .seal(request)
                 .thenApply(isSealed ->
                         SealQueueResponse.newBuilder().setSealed(isSealed).build());
+    }
+
+    CompletableFuture<ChangeInclusionResponse> changeInclusion(ChangeInclusionRequest request) {
+        return new InclusionChange(node, queues, coordinator(request.getGroupId(), request.getPartition()), request)
+                .run();
     }
 
     CompletableFuture<Long> fenced(long groupId, int partition, Supplier<CompletableFuture<Long>> seek) {

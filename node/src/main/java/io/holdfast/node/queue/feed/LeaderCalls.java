@@ -9,6 +9,7 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AttendRequest;
 import io.holdfast.internal.v1.AttendResponse;
+import io.holdfast.internal.v1.ChangeInclusionRequest;
 import io.holdfast.internal.v1.CountQueueRequest;
 import io.holdfast.internal.v1.CountQueueResponse;
 import io.holdfast.internal.v1.PurgePartitionRequest;
@@ -104,6 +105,15 @@ final class LeaderCalls implements FeedLeaders {
                         QueueFeedServiceGrpc.getSealQueueMethod(),
                         request))
                 .thenApplyAsync(SealQueueResponse::getSealed, node.executor());
+    }
+
+    CompletableFuture<?> changeInclusion(ChangeInclusionRequest request) {
+        return untilAnswered(() -> at(
+                request.getGroupId(),
+                request.getPartition(),
+                context -> coordinators.changeInclusion(request),
+                QueueFeedServiceGrpc.getChangeInclusionMethod(),
+                request));
     }
 
     /** A purge that is repeated with the same id has no further effect. */

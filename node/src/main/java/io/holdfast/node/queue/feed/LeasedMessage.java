@@ -103,6 +103,11 @@ public final class LeasedMessage implements HeldMessage {
     }
 
     @Override
+    public synchronized int bodyBytes() {
+        return (record == null ? message().body() : record.getValue()).size();
+    }
+
+    @Override
     public synchronized Record takeRecord() {
         Record taken = record;
         if (taken == null) {

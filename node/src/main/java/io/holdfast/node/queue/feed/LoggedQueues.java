@@ -8,6 +8,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.consensus.queue.MemberSelection;
+import io.holdfast.internal.v1.ChangeInclusionRequest;
 import io.holdfast.internal.v1.CountQueueRequest;
 import io.holdfast.internal.v1.FeedTerms;
 import io.holdfast.internal.v1.GroupRow;
@@ -29,12 +30,15 @@ import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.Start;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +146,42 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     public CompletableFuture<Void> accept(
             RequestContext context, DeclaredQueue queue, int partition, List<Long> offsets, boolean isCumulative) {
         return boundGroups.accept(context, queue, partition, offsets, isCumulative);
+    }
+
+    /** Starts the group in a partition that it excludes. */
+    public CompletableFuture<?> include(RequestContext context, DeclaredQueue queue, int partition, Start from) {
+        check(context, "CreateQueueGroup", Action.ACTION_CREATE, queue);
+        return about(
+                queue,
+                leaders.changeInclusion(
+                        inclusion(queue, partition).setIncludeFrom(from).build()));
+    }
+
+    /** Ends the group in a partition that has at most so many consumers. */
+    public CompletableFuture<?> exclude(RequestContext context, DeclaredQueue queue, int partition, int consumersMax) {
+        check(context, "DeleteQueueGroup", Action.ACTION_DELETE, queue);
+        return about(
+                queue,
+                leaders.changeInclusion(inclusion(queue, partition)
+                        .setExcludeWithConsumers(consumersMax)
+                        .build()));
+    }
+
+    private void check(RequestContext context, String call, Action action, DeclaredQueue queue) {
+        node.access()
+                .check(
+                        context,
+                        call,
+                        List.of(
+                                Need.topic(
+                                        Action.ACTION_CONSUME, queue.getLogged().getTopic()),
+                                Need.group(action, queue.getLogged().getGroup())));
+    }
+
+    private static ChangeInclusionRequest.Builder inclusion(DeclaredQueue queue, int partition) {
+        return ChangeInclusionRequest.newBuilder()
+                .setGroupId(queue.getLogged().getGroupId())
+                .setPartition(partition);
     }
 
     /** Takes one message, and sees each that was stored before the call. The count is that of the message's partition. */

@@ -17,7 +17,7 @@ import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
-import io.holdfast.v1.QueueCounts;
+import io.holdfast.v1.Start;
 import io.holdfast.v1.TransactionRef;
 import java.util.List;
 import java.util.Optional;
@@ -105,8 +105,7 @@ final class ChannelConsumers implements OpenCall {
 
     /** Completes when the user's limit for consuming has room for these messages. */
     private CompletableFuture<Void> charge(List<HeldMessage> messages) {
-        long bytes =
-                messages.stream().mapToLong(one -> one.message().body().size()).sum();
+        long bytes = messages.stream().mapToLong(HeldMessage::bodyBytes).sum();
         return all.rates.deliver(contexts.get(), Ints.saturatedCast(bytes), false);
     }
 
@@ -152,11 +151,14 @@ final class ChannelConsumers implements OpenCall {
                 .thenCompose(found -> all.logged.accept(context, found, partition, offsets, isCumulative));
     }
 
-    CompletableFuture<Integer> countConsumers(String queue) {
+    CompletableFuture<?> include(String queue, int partition, Start from) {
         RequestContext context = contexts.get();
-        return find(context, queue)
-                .thenCompose(source -> all.logged.counts(context, source.queue(), false))
-                .thenApply(QueueCounts::getConsumers);
+        return queues.apply(queue).thenCompose(found -> all.logged.include(context, found, partition, from));
+    }
+
+    CompletableFuture<?> exclude(String queue, int partition, int consumersMax) {
+        RequestContext context = contexts.get();
+        return queues.apply(queue).thenCompose(found -> all.logged.exclude(context, found, partition, consumersMax));
     }
 
     CompletableFuture<?> checkMayConsume(String queue) {

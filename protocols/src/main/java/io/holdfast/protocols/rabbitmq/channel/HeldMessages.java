@@ -112,6 +112,11 @@ final class HeldMessages {
         }
 
         @Override
+        public int bodyBytes() {
+            return inQueue.bodyBytes();
+        }
+
+        @Override
         public Record takeRecord() {
             return inQueue.takeRecord();
         }

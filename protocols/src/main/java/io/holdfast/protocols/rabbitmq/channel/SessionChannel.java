@@ -12,6 +12,7 @@ import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.v1.Start;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,8 +112,13 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
-    public CompletableFuture<Integer> countConsumers(String queue) {
-        return consumers.countConsumers(queue);
+    public CompletableFuture<?> include(String queue, int partition, Start from) {
+        return consumers.include(queue, partition, from);
+    }
+
+    @Override
+    public CompletableFuture<?> exclude(String queue, int partition, int consumersMax) {
+        return consumers.exclude(queue, partition, consumersMax);
     }
 
     @Override

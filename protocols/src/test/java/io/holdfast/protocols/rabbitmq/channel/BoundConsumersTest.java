@@ -158,7 +158,6 @@ class BoundConsumersTest {
     @Test
     void shouldChangeTheOrderOnlyOfAnUnusedGroup() throws Exception {
         Client shared = new Client().join(1, QUEUE_ORDER_UNORDERED, "");
-        assertThat(shared.channel.countConsumers(topic + "::g").get()).isEqualTo(1);
         assertThatThrownBy(() -> new Client().join(0, QUEUE_ORDER_STICKY, "")).hasMessageContaining("another order");
 
         shared.channel.close().get();
@@ -203,6 +202,25 @@ class BoundConsumersTest {
         assertThat(new Client().join(1, QUEUE_ORDER_UNORDERED, "").keys(2)).containsExactly("a", "b");
         publish(0, "c");
         assertThat(other.keys(1)).containsExactly("c");
+    }
+
+    @Test
+    void shouldLetOnlyTheFirstInclusionSetThePosition() throws Exception {
+        Client former = new Client().join(1, QUEUE_ORDER_UNORDERED, "");
+        BrokerChannel channel = new Client().channel;
+        assertThatThrownBy(channel.exclude(topic + "::g", 1, 0)::get).hasMessageContaining("other consumers");
+        channel.exclude(topic + "::g", 1, 1).get();
+        assertThat(former.ended.get()).hasMessageContaining("subscribe again");
+        assertThatThrownBy(() -> new Client().join(1, QUEUE_ORDER_UNORDERED, ""))
+                .hasMessageContaining("subscribe again");
+        Start latest = Start.newBuilder().setLatest(true).build();
+
+        publish(1, "before");
+        channel.include(topic + "::g", 1, latest).get();
+        publish(1, "after");
+        channel.include(topic + "::g", 1, latest).get();
+
+        assertThat(new Client().join(1, QUEUE_ORDER_UNORDERED, "").keys(1)).containsExactly("after");
     }
 
     private void publish(int partition, String... keys) {

@@ -15,6 +15,7 @@ import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Binding;
+import io.holdfast.v1.Start;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,12 @@ public final class ScriptedBroker {
         }
 
         @Override
-        public CompletableFuture<Integer> countConsumers(String queue) {
+        public CompletableFuture<?> include(String queue, int partition, Start from) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<?> exclude(String queue, int partition, int consumersMax) {
             throw new UnsupportedOperationException();
         }
 
