@@ -57,6 +57,11 @@ def compressed_batches(topic):
     return drain(consumer, 8)
 
 
+def chunks(topic):
+    producer = client.create_producer(topic, chunking_enabled=True)
+    return refusal(lambda: producer.send(bytes(6 << 20))), refusal(lambda: producer.send(b"small"))
+
+
 def exclusive(topic):
     consumer = client.subscribe(topic, "s")
     send(topic, "a", "b", "c")
@@ -125,7 +130,7 @@ def schemas(topic):
     return results
 
 
-cases = [fields, compressed_batches, exclusive, key_shared, delay, dead_letter, seek, reader, table_view, schemas]
+cases = [fields, compressed_batches, chunks, exclusive, key_shared, delay, dead_letter, seek, reader, table_view, schemas]
 with ThreadPoolExecutor() as threads, open(sys.argv[1], "w") as output:
     runs = [threads.submit(case, "python-" + case.__name__) for case in cases]
     for case, run in zip(cases, runs):

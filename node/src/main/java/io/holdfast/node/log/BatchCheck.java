@@ -43,10 +43,7 @@ final class BatchCheck {
                     "send the batch in a transaction, or clear its attribute: it is marked as transactional");
         }
         MessageLimits topic = limitsOf(image, group, sender);
-        if (batch.sizeInBytes() > topic.batchBytes()) {
-            throw tooLarge("send smaller batches, or raise the topic's maximum message size: this one has "
-                    + batch.sizeInBytes() + " bytes, the limit is " + topic.batchBytes());
-        }
+        topic.checkBatch(batch.sizeInBytes());
         int bytesMax = Math.max(limits.batchBytesMax(), topic.batchBytes());
         // A node also passes on records of the log, which it could never correct.
         boolean mayBePrepared = scheduled || sender.isNode();

@@ -43,6 +43,14 @@ public record MessageLimits(int recordBytes, int batchBytes) {
         }
     }
 
+    /** @throws Refusal if a batch of this size is too large */
+    public void checkBatch(long bytes) {
+        if (bytes > batchBytes) {
+            throw BatchCheck.tooLarge("send smaller batches, or raise the topic's maximum message size: this one has "
+                    + bytes + " bytes, the limit is " + batchBytes);
+        }
+    }
+
     /** A size up to which the topic accepts every batch, however many records it has. */
     public int messageBytes() {
         return Math.min(batchBytes, recordBytes + RecordBatch.LENGTH_OVERHEAD);

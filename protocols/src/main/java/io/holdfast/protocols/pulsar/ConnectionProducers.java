@@ -118,7 +118,8 @@ final class ConnectionProducers {
         return schemaVersion
                 .thenCompose(ok -> createInitialSubscription(slot.claim.topic, request))
                 .thenComposeAsync(
-                        ok -> session.publisher().open(topic.name(), partition, slot.claim.name),
+                        ok -> session.publisher()
+                                .open(topic.name(), partition, slot.claim.name, PulsarProducer::isSentAgain),
                         gateway.core.executor())
                 .thenApplyAsync(
                         publisher -> {

@@ -1,6 +1,7 @@
 package io.holdfast.protocols.pulsar;
 
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.ReplyQueue;
 import io.holdfast.node.gateway.TopicView;
@@ -126,6 +127,10 @@ final class PulsarProducer {
         session.send(receipt);
     }
 
+    static boolean isSentAgain(Refusal why) {
+        return !isFinal(PulsarError.of(why));
+    }
+
     private static boolean isFinal(PulsarError error) {
         return error.code() == ServerError.NotAllowedError || error.code() == ServerError.AuthorizationError;
     }
@@ -138,7 +143,7 @@ final class PulsarProducer {
             refusal.setSendError()
                     .setProducerId(send.getProducerId())
                     .setSequenceId(Math.max(send.getSequenceId(), send.getHighestSequenceId()))
-                    .setError(isFinal(error) ? ServerError.NotAllowedError : error.code())
+                    .setError(isFinal(error) ? session.finalSendError() : error.code())
                     .setMessage(error.text());
             session.send(refusal);
         }

@@ -33,6 +33,7 @@ final class PulsarSession implements CommandConnection.Protocol {
     private final CommandTable commands = new CommandTable(this);
     private final List<Runnable> onClose = new ArrayList<>();
     private boolean isConnected;
+    private boolean isCppClient;
     private int silentIntervals;
 
     PulsarSession(CommandConnection connection, PulsarGateway gateway) {
@@ -71,6 +72,14 @@ final class PulsarSession implements CommandConnection.Protocol {
     void deliver(ByteString frame) {
         connection.output().delivery(frame);
         gateway.metrics.delivered(connection, 1);
+    }
+
+    /**
+     * The code after which the client gives up a send. The library for C++, which Python's client uses, knows only one. After any other, it
+     * reconnects and repeats the send, and also the later ones that are stored.
+     */
+    ServerError finalSendError() {
+        return isCppClient ? ServerError.ChecksumError : ServerError.NotAllowedError;
     }
 
     void onClose(Runnable task) {
@@ -129,6 +138,7 @@ final class PulsarSession implements CommandConnection.Protocol {
             throw PulsarError.unsupported("logins through Pulsar's proxy");
         }
         connection.socket().identify("", request.getClientVersion());
+        isCppClient = request.getClientVersion().startsWith("Pulsar-CPP");
         connection.logIn(authorization(request), refusal -> {
             if (refusal == null) {
                 connected(request.getProtocolVersion());

@@ -1,5 +1,6 @@
 package io.holdfast.node.log.producer;
 
+import com.google.common.collect.Comparators;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.NodeBatch;
@@ -18,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stores the numbered records of one producer in one partition, one batch at a time. After a record has failed, it sends no further ones:
- * their numbers would make the failed one a duplicate. One thread at a time adds records.
+ * Stores the numbered records of one producer in one partition, one batch at a time. Their {@link PublisherOrder} must end at any
+ * failure. One thread at a time adds records.
  */
 public final class NumberedSender {
     private final TopicWriter.Sender shared;
@@ -27,7 +28,6 @@ public final class NumberedSender {
     private final Sequence producer;
     private final Map<LogRecord, Long> unanswered = Collections.synchronizedMap(new IdentityHashMap<>());
     private final AtomicLong stored = new AtomicLong();
-    private volatile boolean hasFailed;
 
     public NumberedSender(NodeProducer node, TopicRow topic, OpenProducerResponse opened) {
         shared = node.resources.sender();
@@ -39,7 +39,12 @@ public final class NumberedSender {
     }
 
     /** The numbers of some records, and their sender. They are above all earlier ones, but can repeat, in any order. */
-    public record Numbers(NumberedSender sender, List<Long> values) {}
+    public record Numbers(NumberedSender sender, List<Long> values) {
+        /** If not, the last stored number cannot say which of the records are stored. They then need one batch. */
+        public boolean areRising() {
+            return Comparators.isInStrictOrder(values, Long::compare);
+        }
+    }
 
     public static Refusal mustReopen() {
         return Refusal.of(
@@ -49,7 +54,7 @@ public final class NumberedSender {
 
     void add(List<Long> numbers, PendingRecord... messages) {
         PendingRecord[] watched = new PendingRecord[messages.length];
-        // A batch can end after any record. The stored number must then be below those of the remaining records.
+        // Scheduled records are stored singly. The stored number must stay below those of the remaining records.
         long complete = Collections.max(numbers);
         for (int i = messages.length - 1; i >= 0; i--) {
             PendingRecord message = messages[i];
@@ -63,10 +68,6 @@ public final class NumberedSender {
     }
 
     private CompletableFuture<List<PublishResult>> send(NodeBatch batch) {
-        if (hasFailed) {
-            return CompletableFuture.completedFuture(
-                    Collections.nCopies(batch.records().size(), reopenResult()));
-        }
         Sequence.Builder sequence = producer.toBuilder().setFirstSequence(stored.get());
         batch.records().forEach(record -> sequence.addNumbers(Objects.requireNonNull(unanswered.get(record))));
         return shared.send(batch.withHeader(batch.header().toBuilder().setSequence(sequence)));
@@ -74,9 +75,7 @@ public final class NumberedSender {
 
     private void answered(PendingRecord message, PublishResult result) {
         unanswered.remove(message.record());
-        if (result.hasError()) {
-            hasFailed = true;
-        } else {
+        if (!result.hasError()) {
             stored.incrementAndGet();
         }
         boolean isForgotten = result.getError().getReason() == ErrorReason.ERROR_REASON_UNKNOWN_PRODUCER

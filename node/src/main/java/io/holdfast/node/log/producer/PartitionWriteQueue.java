@@ -63,6 +63,11 @@ final class PartitionWriteQueue {
             batch.add(waiting.remove());
         }
         leaveIncompleteSeries(batch);
+        while (!waiting.isEmpty()
+                && !waiting.element().mayBeginBatch()
+                && waiting.element().isLike(batch.get(0))) {
+            batch.add(waiting.remove());
+        }
         recordsMax = Math.min(ELEMENTS_MAX, 2 * recordsMax);
         passedOver = waiting.size();
         return batch;

@@ -31,19 +31,26 @@ record PendingRecord(
         boolean isResultQuick,
         PublisherOrder.@Nullable Ticket ticket,
         @Nullable Placement placement) {
-    /**
-     * The partition that a client has chosen. The record counts as published to the topic, so it reaches subscribers from the log.
-     *
-     * @param followsPrevious whether it belongs into the same batch as the record before it
-     */
-    record Placement(int partition, boolean followsPrevious) {}
+    /** The partition that a client has chosen. The record counts as published to the topic, so it reaches subscribers from the log. */
+    record Placement(int partition, Batching batching) {}
+
+    /** The batch of a record, compared with that of the record before it. */
+    enum Batching {
+        ANY,
+        SAME_IF_ROOM,
+        SAME
+    }
 
     PendingRecord withOnResult(Consumer<PublishResult> other) {
         return new PendingRecord(subject, record, scheduled, other, isResultQuick, ticket, placement);
     }
 
     boolean followsPrevious() {
-        return placement != null && placement.followsPrevious;
+        return placement != null && placement.batching != Batching.ANY;
+    }
+
+    boolean mayBeginBatch() {
+        return placement == null || placement.batching != Batching.SAME;
     }
 
     /** Whether one batch can have both. */

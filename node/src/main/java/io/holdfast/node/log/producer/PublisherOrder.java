@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class PublisherOrder {
-    private final Supplier<ConnectionEpoch> connection;
+    private final @Nullable Supplier<ConnectionEpoch> connection;
     private final Predicate<Refusal> isSentAgain;
     private final AtomicLong lastNumber = new AtomicLong();
     private final AtomicReference<@Nullable Gap> firstGap = new AtomicReference<>();
 
     private record Gap(long number, Refusal why) {}
 
-    /** @param connection is asked for each attempt to store a message */
-    public PublisherOrder(Supplier<ConnectionEpoch> connection, Predicate<Refusal> isSentAgain) {
+    /** @param connection is asked for each attempt to store a message; null if the client's connections have no epochs */
+    public PublisherOrder(@Nullable Supplier<ConnectionEpoch> connection, Predicate<Refusal> isSentAgain) {
         this.connection = connection;
         this.isSentAgain = isSentAgain;
     }
@@ -32,7 +32,7 @@ public final class PublisherOrder {
         return new Ticket(lastNumber.incrementAndGet());
     }
 
-    /** The place of one message in the order. */
+    /** The place of one message in the order, or of the records of one send. */
     public final class Ticket {
         private final long number;
 
@@ -50,11 +50,12 @@ public final class PublisherOrder {
         @Nullable
         Refusal interruption() {
             Gap gap = firstGap.get();
-            return gap != null && gap.number < number ? gap.why : null;
+            return gap != null && gap.number <= number ? gap.why : null;
         }
 
+        @Nullable
         ConnectionEpoch connection() {
-            return connection.get();
+            return connection == null ? null : connection.get();
         }
     }
 }

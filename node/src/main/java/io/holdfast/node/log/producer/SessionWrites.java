@@ -79,15 +79,7 @@ public final class SessionWrites {
             boolean isResultQuick,
             PublisherOrder.@Nullable Ticket ticket) {
         int size = size(record);
-        try {
-            producer.reserve(size, canWait);
-        } catch (Refusal refusal) {
-            if (ticket != null) {
-                ticket.refused(refusal);
-            }
-            throw refusal;
-        }
-        Round mine = begin(size);
+        Round mine = reserve(size, ticket);
         producer.add(
                 home,
                 new PendingRecord(
@@ -127,14 +119,17 @@ public final class SessionWrites {
             int partition,
             List<LogRecord> records,
             List<Record> sent,
+            PublisherOrder.@Nullable Ticket ticket,
             NumberedSender.@Nullable Numbers numbers) {
         int size = records.stream().mapToInt(SessionWrites::size).sum();
-        producer.reserve(size, canWait);
-        Round mine = begin(size);
+        Round mine = reserve(size, ticket);
         CompletableFuture<List<PublishResult>> stored = new CompletableFuture<>();
         PublishResult[] results = new PublishResult[records.size()];
         AtomicInteger open = new AtomicInteger(results.length);
         PendingRecord[] pending = new PendingRecord[results.length];
+        PendingRecord.Batching following = numbers == null || numbers.areRising()
+                ? PendingRecord.Batching.SAME_IF_ROOM
+                : PendingRecord.Batching.SAME;
         for (int i = 0; i < pending.length; i++) {
             int index = i;
             Consumer<PublishResult> onResult = result -> {
@@ -156,8 +151,8 @@ public final class SessionWrites {
                     scheduled,
                     onResult,
                     true,
-                    null,
-                    new PendingRecord.Placement(partition, i > 0));
+                    ticket,
+                    new PendingRecord.Placement(partition, i == 0 ? PendingRecord.Batching.ANY : following));
         }
         if (numbers == null) {
             producer.add(topic, pending);
@@ -165,6 +160,18 @@ public final class SessionWrites {
             numbers.sender().add(numbers.values(), pending);
         }
         return stored;
+    }
+
+    private Round reserve(int size, PublisherOrder.@Nullable Ticket ticket) {
+        try {
+            producer.reserve(size, canWait);
+        } catch (Refusal refusal) {
+            if (ticket != null) {
+                ticket.refused(refusal);
+            }
+            throw refusal;
+        }
+        return begin(size);
     }
 
     private synchronized Round begin(int size) {

@@ -256,7 +256,8 @@ final class TopicWriter {
         return batch.stream()
                 .map(PendingRecord::ticket)
                 .filter(Objects::nonNull)
-                .map(PublisherOrder.Ticket::connection)
+                .map(ticket -> ticket.connection())
+                .filter(Objects::nonNull)
                 .distinct()
                 .toList();
     }
@@ -290,7 +291,9 @@ final class TopicWriter {
             resources.timer.schedule(() -> next(line, sinceNanos), NodeBatchSender.RETRY_NANOS);
             return;
         }
-        if (error != null && refused.size() > 1 && mayBeOfOneRecord(error)) {
+        if (error != null
+                && mayBeOfOneRecord(error)
+                && refused.stream().skip(1).anyMatch(PendingRecord::mayBeginBatch)) {
             putBack(line, refused, refused.size() / 2);
         } else if (error != null) {
             fail(refused, error);

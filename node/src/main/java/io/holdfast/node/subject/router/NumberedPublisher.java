@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.producer.NumberedSender;
+import io.holdfast.node.log.producer.PublisherOrder;
 import io.holdfast.v1.OpenProducerResponse;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
@@ -10,11 +11,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes for a client's producer that numbers its messages for one partition. If the topic has {@code deduplicate}, a message whose
- * number is not above all earlier ones is dropped. Otherwise the numbers have no effect. One thread at a time; no method blocks.
+ * number is not above all earlier ones is dropped. Otherwise the numbers have no effect. No message overtakes one that the client will repeat.
+ * One thread at a time; no method blocks.
  */
 public final class NumberedPublisher {
     private final Router router;
@@ -22,6 +25,7 @@ public final class NumberedPublisher {
     private final TopicRow topic;
     private final int partition;
     private final long lastNumber;
+    private final PublisherOrder order;
 
     /** Null if the topic does not deduplicate. */
     private final @Nullable NumberedSender sender;
@@ -35,11 +39,14 @@ public final class NumberedPublisher {
             PartitionPublisher publisher,
             TopicRow topic,
             int partition,
+            Predicate<Refusal> isSentAgain,
             @Nullable OpenProducerResponse opened) {
         this.router = router;
         this.publisher = publisher;
         this.topic = topic;
         this.partition = partition;
+        // With deduplication, a later number would make any failed record a duplicate.
+        order = new PublisherOrder(null, opened == null ? isSentAgain : why -> true);
         sender = opened == null ? null : new NumberedSender(router.producer(), topic, opened);
         lastNumber = opened == null ? -1 : opened.getLastNumber();
         highest = lastNumber;
@@ -67,7 +74,7 @@ public final class NumberedPublisher {
             throw NumberedSender.mustReopen();
         }
         if (sender == null) {
-            return publisher.publish(topic.getName(), partition, records);
+            return publisher.publish(topic.getName(), partition, records, order.next(), null);
         }
         try {
             return publishNew(sender, records, numbers).whenComplete((results, failure) -> {
@@ -107,6 +114,7 @@ public final class NumberedPublisher {
                     topic.getName(),
                     partition,
                     fresh.stream().map(records::get).toList(),
+                    order.next(),
                     new NumberedSender.Numbers(
                             to, fresh.stream().map(numbers::get).toList()));
         }

@@ -1,5 +1,6 @@
 package io.holdfast.node.subject.router;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.NamedProducers;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.raft.GroupId;
@@ -8,6 +9,7 @@ import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.log.producer.NumberedSender;
+import io.holdfast.node.log.producer.PublisherOrder;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.LogRecord;
@@ -19,6 +21,7 @@ import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +48,15 @@ public final class PartitionPublisher {
      * @throws Refusal if none is stored
      */
     public CompletableFuture<List<PublishResult>> publish(String topic, int partition, List<Record> records) {
-        return publish(topic, partition, records, null);
+        return publish(topic, partition, records, null, null);
     }
 
     CompletableFuture<List<PublishResult>> publish(
-            String topic, int partition, List<Record> records, NumberedSender.@Nullable Numbers numbers) {
+            String topic,
+            int partition,
+            List<Record> records,
+            PublisherOrder.@Nullable Ticket ticket,
+            NumberedSender.@Nullable Numbers numbers) {
         sender.checkPublish(topic);
         TopicRow row = router.node.state().topic(topic);
         SchemaTopic.checkOther(row);
@@ -69,21 +76,27 @@ public final class PartitionPublisher {
             checked.add(record);
             stored.add(log);
         }
-        return sender.storeAll(row, group.partition(), stored, checked, numbers);
+        if (numbers != null && !numbers.areRising()) {
+            limits.checkBatch(stored.stream().mapToLong(LogRecord::sizeInBytes).sum());
+        }
+        return sender.storeAll(row, group.partition(), stored, checked, ticket, numbers);
     }
 
     /**
      * Opens a producer that numbers its messages. If the topic deduplicates, this fences the earlier instance on any node. Each user has
      * names of its own, so a name needs no permission.
      *
+     * @param isSentAgain whether the client repeats a message after this refusal
      * @throws Refusal if the client may not publish to the partition
      */
-    public CompletableFuture<NumberedPublisher> open(String topic, int partition, String producerName) {
+    public CompletableFuture<NumberedPublisher> open(
+            String topic, int partition, String producerName, Predicate<Refusal> isSentAgain) {
         sender.checkPublish(topic);
         TopicRow row = router.node.state().topic(topic);
         GroupId group = router.node.state().group(row, partition);
         if (!row.getConfig().getDeduplicate()) {
-            return CompletableFuture.completedFuture(new NumberedPublisher(router, this, row, partition, null));
+            return CompletableFuture.completedFuture(
+                    new NumberedPublisher(router, this, row, partition, isSentAgain, null));
         }
         OpenProducerRequest request = OpenProducerRequest.newBuilder()
                 .setName("$gateway-"
@@ -95,7 +108,7 @@ public final class PartitionPublisher {
                 .build();
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(router.openProducer, router.node.executor())
-                .thenApply(opened -> new NumberedPublisher(router, this, row, partition, opened));
+                .thenApply(opened -> new NumberedPublisher(router, this, row, partition, isSentAgain, opened));
     }
 
     /** Counts a message that is not stored for the rate limits of the user. */

@@ -4,6 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.producer.NumberedSender;
+import io.holdfast.node.log.producer.PublisherOrder;
 import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -77,8 +78,9 @@ public final class TopicSender implements PausableSender {
             int partition,
             List<LogRecord> records,
             List<Record> sent,
+            PublisherOrder.@Nullable Ticket ticket,
             NumberedSender.@Nullable Numbers numbers) {
-        CompletableFuture<List<PublishResult>> stored = writes.addAll(topic, partition, records, sent, numbers);
+        CompletableFuture<List<PublishResult>> stored = writes.addAll(topic, partition, records, sent, ticket, numbers);
         pauses.forMemory(writes.room());
         return stored;
     }

@@ -84,7 +84,8 @@ class TopicWriterTest {
                         result -> {},
                         false,
                         null,
-                        new PendingRecord.Placement(partition, i > 0)))
+                        new PendingRecord.Placement(
+                                partition, i == 0 ? PendingRecord.Batching.ANY : PendingRecord.Batching.SAME_IF_ROOM)))
                 .toArray(PendingRecord[]::new));
     }
 

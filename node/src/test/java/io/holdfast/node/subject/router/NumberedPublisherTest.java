@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.node.log.producer.FakeHomeLog;
@@ -81,20 +82,73 @@ class NumberedPublisherTest {
         assertThat(publisher.isBroken()).isTrue();
     }
 
+    @Test
+    void shouldNotOvertakeAMessageThatTheClientRepeats() {
+        NumberedPublisher publisher = open(false);
+        var dropped = send(publisher, "bad", 1L);
+        var stored = send(publisher, "a", 2L);
+        scene.log.answerAll(scene.time);
+        var repeated = send(publisher, "b", 3L);
+        scene.time.run();
+        var later = send(publisher, "c", 4L);
+
+        scene.log
+                .calls
+                .remove(0)
+                .answer()
+                .completeExceptionally(Refusal.of(ErrorReason.ERROR_REASON_DISK_FULL, "full"));
+        scene.log.answerAll(scene.time);
+
+        assertThat(scene.log.values()).containsExactly("a2");
+        assertThat(stored).isCompleted();
+        assertThat(List.of(dropped, repeated, later)).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @Test
+    void shouldStoreAllOrNoneOfTheRecordsWithOneNumber() {
+        NumberedPublisher publisher = open(true);
+        var sent = send(publisher, "x".repeat(300_000), 5L, 5L, 5L);
+        scene.time.run();
+        scene.log.answer(scene.log.calls.remove(0));
+        scene.time.run();
+        assertThat(sent).isCompleted();
+
+        var before = send(publisher, "a", 6L);
+        var refused = publisher.publish(List.of(record("b"), record("c"), record("bad")), List.of(9L, 9L, 9L));
+        scene.log.answerAll(scene.time);
+
+        assertThat(before).isCompleted();
+        assertThat(refused).isCompletedExceptionally();
+        assertThat(scene.log.values().stream().skip(3)).containsExactly("a6");
+    }
+
+    @Test
+    void shouldRefuseMoreRecordsWithOneNumberThanABatchHolds() {
+        NumberedPublisher publisher = open(true);
+        String large = "x".repeat(800_000);
+        var rising = send(publisher, large, 1L, 2L, 3L);
+        scene.log.answerAll(scene.time);
+
+        assertThat(rising).isCompleted();
+        RouterScene.assertRefused(
+                ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                () -> send(publisher, large, 6L, 6L, 6L).getNow(List.of()));
+    }
+
+    private static Record record(String value) {
+        return Record.newBuilder().setValue(ByteString.copyFromUtf8(value)).build();
+    }
+
     private NumberedPublisher open(boolean deduplicates) {
         scene.createTopic("orders", TopicConfig.newBuilder().setDeduplicate(deduplicates));
-        var opened = new PartitionPublisher(scene.router, () -> RequestContext.ofNode(1)).open("orders", 0, "shop");
+        var opened = new PartitionPublisher(scene.router, () -> RequestContext.ofNode(1))
+                .open("orders", 0, "shop", why -> why.reason() != ErrorReason.ERROR_REASON_INVALID_REQUEST);
         scene.time.run();
         return opened.join();
     }
 
     private static CompletableFuture<List<PublishResult>> send(NumberedPublisher to, String prefix, Long... numbers) {
         return to.publish(
-                Stream.of(numbers)
-                        .map(number -> Record.newBuilder()
-                                .setValue(ByteString.copyFromUtf8(prefix + number))
-                                .build())
-                        .toList(),
-                List.of(numbers));
+                Stream.of(numbers).map(number -> record(prefix + number)).toList(), List.of(numbers));
     }
 }
