@@ -28,6 +28,7 @@ public record BackupCut(
      * @param uncommitted ranges that belong to open transactions, and not to the cut
      * @param unrelayed ranges that may not have reached the queues of their subjects
      * @param relayState opaque, for {@link BackupCuts#restoreUnrelayed(TopicPartition, List, byte[])}; may be empty
+     * @param numbers opaque, for {@link MirrorAdmin#copyNumbers}; may be empty
      */
     public record Partition(
             long start,
@@ -37,9 +38,10 @@ public record BackupCut(
             List<Long> uncommitted,
             List<Long> unrelayed,
             Schedule schedule,
-            byte[] relayState) {
+            byte[] relayState,
+            byte[] numbers) {
 
-        /** Without the state of a relay. */
+        /** Without the state of a relay, and without numbers. */
         public Partition(
                 long start,
                 long end,
@@ -48,7 +50,7 @@ public record BackupCut(
                 List<Long> uncommitted,
                 List<Long> unrelayed,
                 Schedule schedule) {
-            this(start, end, skipped, keys, uncommitted, unrelayed, schedule, new byte[0]);
+            this(start, end, skipped, keys, uncommitted, unrelayed, schedule, new byte[0], new byte[0]);
         }
     }
 

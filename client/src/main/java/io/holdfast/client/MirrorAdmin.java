@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -18,6 +19,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.CopyBatchesRequest;
 import io.holdfast.v1.CopyBatchesResponse;
+import io.holdfast.v1.CopyNumbersRequest;
 import io.holdfast.v1.CopyOffsetsRequest;
 import io.holdfast.v1.CopyQueuePositionRequest;
 import io.holdfast.v1.CopyScheduledRequest;
@@ -33,6 +35,7 @@ import io.holdfast.v1.ReportMirrorsRequest;
 import io.holdfast.v1.SetMirrorRoleRequest;
 import io.holdfast.v1.TopicDefinition;
 import io.holdfast.v1.TopicEntry;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -302,6 +305,30 @@ public final class MirrorAdmin {
                     .setBatch(UnsafeByteOperations.unsafeWrap(batch.build()));
         }
         call(service -> service.copyScheduled(request.build()));
+    }
+
+    /** The last numbers of producers, for each partition that answers. Empty if another topic has taken the name. */
+    public Map<Integer, byte[]> numbers(Topic topic) {
+        DescribeMirrorResponse response = call(service -> service.describeMirror(DescribeMirrorRequest.newBuilder()
+                .setTopic(topic.name())
+                .setWithNumbers(true)
+                .build()));
+        Map<Integer, byte[]> numbers = new HashMap<>();
+        for (int p = 0; p < response.getPartitionsCount(); p++) {
+            if (!response.getPartitions(p).hasError()) {
+                numbers.put(p, response.getPartitions(p).getNumbers().toByteArray());
+            }
+        }
+        return response.getTopic().getTopicId() == topic.id() ? numbers : Map.of();
+    }
+
+    /** Replaces the {@link #numbers} of a partition. A promotion keeps those whose records the log has. Needs feature level 4. */
+    public void copyNumbers(MirrorStatus target, int partition, byte[] numbers) {
+        call(service -> service.copyNumbers(CopyNumbersRequest.newBuilder()
+                .setEpoch(target.epoch())
+                .setPartition(CommonMessages.toProto(target.partition(partition)))
+                .setNumbers(ByteString.copyFrom(numbers))
+                .build()));
     }
 
     /** Like {@link BackupAdmin#restoreRetained}, but they replace other messages, and count as copies. Needs feature level 4. */

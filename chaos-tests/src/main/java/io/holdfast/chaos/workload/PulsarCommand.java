@@ -47,6 +47,12 @@ public record PulsarCommand(BaseCommand command, String body) {
         return frame;
     }
 
+    public static PulsarCommand closeProducer(long id) {
+        PulsarCommand frame = of(Type.CLOSE_PRODUCER);
+        frame.command.setCloseProducer().setRequestId(id).setProducerId(id);
+        return frame;
+    }
+
     public static PulsarCommand send(long producer, long sequence, String body) {
         BaseCommand command = new BaseCommand().setType(Type.SEND);
         command.setSend().setProducerId(producer).setSequenceId(sequence);

@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Maps;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.QueueGroup;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param deletedTopics they are in the backup only for the dead letters of {@code deletedGroups}, or for unrelayed records
  * @param interest consumer groups that read a topic even without an offset in it
  * @param formerSubjects by topic, for those with unrelayed or scheduled records
+ * @param numbers the last ones of producers, by topic id and partition; opaque
  */
 record CutPart(
         String time,
@@ -27,9 +29,11 @@ record CutPart(
         List<GroupOfTopic> interest,
         List<GroupOfTopic> deletedGroups,
         List<String> deletedTopics,
-        Map<String, Map<String, Long>> formerSubjects) {
+        Map<String, Map<String, Long>> formerSubjects,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Long, Map<Integer, byte[]>> numbers) {
     CutPart {
-        formerSubjects = Objects.requireNonNullElse(formerSubjects, Map.of()); // it is optional in the file
+        formerSubjects = Objects.requireNonNullElse(formerSubjects, Map.of()); // both are optional in the file
+        numbers = Objects.requireNonNullElse(numbers, Map.of());
     }
 
     /** The opaque state of a queue group in a partition, beyond its floor. */
@@ -55,6 +59,7 @@ record CutPart(
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
+                new TreeMap<>(),
                 new TreeMap<>());
         cut.logs().forEach(part::addLog);
         cut.queueGroups().forEach(part::addQueue);
@@ -78,6 +83,10 @@ record CutPart(
             formerSubjects.put(log.topic().name(), log.formerSubjects());
         }
         for (int p = 0; p < log.partitions().size(); p++) {
+            byte[] last = log.partitions().get(p).numbers();
+            if (last.length > 0) {
+                numbers.computeIfAbsent(log.topic().id(), id -> new TreeMap<>()).put(p, last);
+            }
             List<Long> ranges = log.partitions().get(p).unrelayed();
             if (!ranges.isEmpty()) {
                 unrelayed.add(new Unrelayed(
@@ -102,7 +111,9 @@ record CutPart(
     /** An empty one if there is no backup, or it has none. */
     static CutPart in(@Nullable Snapshot backup) {
         CutPart part = backup == null ? null : backup.cut();
-        return part != null ? part : new CutPart("", List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
+        return part != null
+                ? part
+                : new CutPart("", List.of(), List.of(), List.of(), List.of(), List.of(), Map.of(), Map.of());
     }
 
     /** Whether the group is in the backup only for its dead letters. */
@@ -120,6 +131,7 @@ record CutPart(
                         .filter(one -> topics.contains(one.topic()))
                         .toList(),
                 deletedTopics.stream().filter(topics::contains).toList(),
-                Maps.filterKeys(formerSubjects, topics::contains));
+                Maps.filterKeys(formerSubjects, topics::contains),
+                numbers);
     }
 }

@@ -47,6 +47,11 @@ record SavedState(BackupFolder folder, RestoreChoice choice, Map<String, SavedTo
     }
 
     @Override
+    public Map<Integer, byte[]> numbers(Topic topic) {
+        return CutPart.in(choice.positions()).numbers().getOrDefault(topic.id(), Map.of());
+    }
+
+    @Override
     public Stream<ScheduledRecord> scheduled(MirroredTopic topic) {
         return topics.values().stream()
                 .filter(one -> one.part().topicId() == topic.status().topic().id())

@@ -8,6 +8,7 @@ import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Where a copy finds the {@link Part}s that a {@link MirroredTopic} does not have: in a cluster, or in a backup. */
@@ -17,6 +18,9 @@ public interface Original {
 
     /** Those of these streams, and possibly of others. See {@link StreamBackups}. */
     Stream<byte[]> gaps(List<Topic> streams);
+
+    /** The last numbers of producers, by partition. A cluster leaves out the partitions that do not answer. */
+    Map<Integer, byte[]> numbers(Topic topic);
 
     /** With the prepared ones, in {@link ScheduleCopy#ORDER}. */
     Stream<ScheduledRecord> scheduled(MirroredTopic topic);

@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 public enum Part {
     GAPS("deletions of single records"),
     FORMER_SUBJECTS("former subjects"),
+    /** Before the scheduled records, which then include those that the numbers count. */
+    NUMBERS("last numbers of producers"),
     /** Also the prepared ones. */
     SCHEDULED("scheduled records"),
     /** Before the sessions, which can have one in flight. */
@@ -25,7 +27,7 @@ public enum Part {
 
     /** What no copy has. */
     public static final String NEVER_COPIED =
-            "users and permissions, the state of producers, message ids, leases, counts of failures,"
+            "users and permissions, the sequences of producers, message ids, leases, counts of failures,"
                     + " temporary queues, and wills";
 
     private final String text;

@@ -68,6 +68,7 @@ public final class StateCopy {
         return switch (part) {
             case GAPS -> once(part, this::copyGaps);
             case FORMER_SUBJECTS -> forEachTopic(part, this::copyFormerSubjects);
+            case NUMBERS -> forEachTopic(part, this::copyNumbers);
             case SCHEDULED -> forEachTopic(part, topic -> ScheduleCopy.run(client, original, topic));
             case RETAINED -> once(part, () -> written.put(part, sessions.retained()));
             case SESSIONS -> once(part, () -> written.put(part, sessions.sessions()));
@@ -122,6 +123,21 @@ public final class StateCopy {
         Map<String, Long> former = topic.from().formerSubjects();
         if (!topic.to().formerSubjects().keySet().containsAll(former.keySet())) {
             client.backups().cuts().restoreFormerSubjects(topic.name(), former);
+        }
+    }
+
+    private void copyNumbers(CopiedTopic topic) {
+        if (!topic.to().status().topic().config().deduplicate()) {
+            return;
+        }
+        Map<Integer, byte[]> numbers = original.numbers(topic.from().status().topic());
+        for (int p = 0; p < topic.from().partitions().size(); p++) {
+            byte[] ofPartition = numbers.get(p);
+            if (ofPartition != null && (topic.isPromoting() || topic.fits(p))) {
+                client.mirrors().copyNumbers(topic.to().status(), p, ofPartition);
+            } else if (original.isLive() && topic.isPromoting()) {
+                failures.add(topic.name(), "the " + Part.NUMBERS, "partition " + p + " does not answer at the source");
+            }
         }
     }
 

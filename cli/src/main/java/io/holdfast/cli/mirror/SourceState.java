@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -100,6 +101,11 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
         return streams.stream()
                 .flatMap(
                         stream -> Pages.of(page -> cluster().backups().streams().exportGaps(stream, page)));
+    }
+
+    @Override
+    public Map<Integer, byte[]> numbers(Topic topic) {
+        return cluster().mirrors().numbers(topic);
     }
 
     @Override

@@ -95,6 +95,7 @@ record Verification(Sides sides, Duration patience) {
                 () -> new DeclarationComparison(topics, sides.choice().isWhole())
                         .compare(source.exchanges(), target.exchanges(), found);
             case OFFSETS -> () -> compareOffsets(topics, found);
+            case NUMBERS -> () -> {}; // each cluster forgets idle producers by itself
             case GAPS -> () -> {}; // the comparison of the records finds them
             case FORMER_SUBJECTS, UNRELAYED -> () -> {}; // they serve the relay, which uses them up after the promotion
         };

@@ -55,7 +55,8 @@ public final class BackupCutMessages {
                 cut.getUnrelayedList(),
                 new BackupCut.Schedule(
                         cut.getScheduled(), cut.getScheduleEnd(), Set.copyOf(cut.getUncommittedScheduledList())),
-                cut.getRelayState().toByteArray());
+                cut.getRelayState().toByteArray(),
+                cut.getNumbers().toByteArray());
     }
 
     static BackupCut.Queue queue(QueueGroupCut cut) {

@@ -283,7 +283,10 @@ final class BatchApplier {
                     nowMs);
         }
         if (batch.hasLastNumber()) {
-            producers.storedNumber(batch.getProducerId(), batch.getLastNumber());
+            producers.storedNumber(
+                    batch.getProducerId(),
+                    batch.getLastNumber(),
+                    dueMs == null ? place + batch.getRecordCount() - skip : 0);
         }
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.consensus.proposal.RestoredBatches;
 import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.MirrorDiscard;
 import io.holdfast.internal.v1.MirrorFence;
+import io.holdfast.internal.v1.MirrorNumbers;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitCommand;
@@ -128,5 +129,9 @@ public final class LogCommands {
 
     public CompletableFuture<?> discard(MirrorDiscard discard) {
         return propose(entry -> entry.setMirrorDiscard(discard));
+    }
+
+    public CompletableFuture<?> copy(MirrorNumbers numbers) {
+        return propose(entry -> entry.setMirrorNumbers(numbers));
     }
 }

@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.MirrorDiscard;
 import io.holdfast.internal.v1.MirrorFence;
+import io.holdfast.internal.v1.MirrorNumbers;
 import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.storage.log.AcceptedBatch;
@@ -55,6 +56,7 @@ final class MirrorApplier {
                 .setEpoch(fence.getEpoch())
                 .setPromotedAt(end)
                 .build();
+        forgetUnsafeNumbers();
         partition.split(fence.getKeysVersion(), log);
         partition.skip(log, end, end + fence.getSkip());
         if (fence.getSkip() == 0) { // the source has taken over what was unrelayed at the demotion
@@ -63,8 +65,8 @@ final class MirrorApplier {
     }
 
     private void follow(long epoch, PartitionLog log, long nowMs) {
-        if (!isReadOnly()) { // producers can begin with lower numbers in the other cluster
-            partition.table(ProducerTable.TYPE).forgetNumbers();
+        if (!isReadOnly()) { // the numbers stay for the other cluster to copy
+            partition.table(ProducerTable.TYPE).unmarkCopiedNumbers();
         }
         long appendMs = isReadOnly() || log.nextOffset() == 0 ? state.getAppendMs() : nowMs;
         state = state.toBuilder()
@@ -138,12 +140,32 @@ final class MirrorApplier {
         }
     }
 
+    void copy(MirrorNumbers copy, long nowMs) {
+        if (copy.getEpoch() >= state.getEpoch()) {
+            partition.table(ProducerTable.TYPE).replaceNumbers(copy.getNumbers(), nowMs);
+            if (!isReadOnly()) {
+                forgetUnsafeNumbers();
+            }
+        }
+    }
+
+    /**
+     * A number that is too high drops new records. One from before the demotion can be, because its producer may have begun again in the
+     * other cluster. So can one whose record was not copied.
+     */
+    private void forgetUnsafeNumbers() {
+        partition
+                .table(ProducerTable.TYPE)
+                .forgetNumbers(number -> !number.getCopied() || number.getEndOffset() > state.getPromotedAt());
+    }
+
     void discard(MirrorDiscard discard, PartitionLog log) throws IOException {
         if (isReadOnly() && discard.getEpoch() == state.getEpoch() && discard.getUntilOffset() == log.nextOffset()) {
             OffsetRange range = new OffsetRange(discard.getFromOffset(), discard.getUntilOffset());
             log.remove(List.of(range));
             partition.countAsSkipped(range.from(), range.until());
             partition.table(DedupTable.TYPE).forgetAll(); // or a record that is sent again would count as stored
+            partition.table(ProducerTable.TYPE).forgetNumbers(number -> number.getEndOffset() > range.from());
         }
     }
 

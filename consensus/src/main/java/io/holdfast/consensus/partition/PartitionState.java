@@ -192,6 +192,7 @@ final class PartitionState {
             case SPLIT -> reply.setSplitOffset(split(command.getSplit().getVersion(), log));
             case MIRROR_FENCE -> mirror.fence(command.getMirrorFence(), log, nowMs);
             case MIRROR_DISCARD -> mirror.discard(command.getMirrorDiscard(), log);
+            case MIRROR_NUMBERS -> mirror.copy(command.getMirrorNumbers(), nowMs);
 
             case COMPACT -> {
                 log.remove(Compactions.removed(command.getCompact()));

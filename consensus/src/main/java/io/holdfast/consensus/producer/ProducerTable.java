@@ -14,6 +14,7 @@ import io.holdfast.internal.v1.ProducerBatch;
 import io.holdfast.internal.v1.ProducerBatchOrBuilder;
 import io.holdfast.internal.v1.ProducerRow;
 import io.holdfast.internal.v1.StoredNumber;
+import io.holdfast.internal.v1.StoredNumbers;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,9 @@ public final class ProducerTable implements ReplicatedTable {
 
     /** Batches remembered per producer, to answer duplicates with their first offset. Clients have at most this many batches in flight. */
     static final int RECENT_BATCHES = 64;
+
+    /** A copy gets the numbers of so many producers. They fit into one command. */
+    public static final int COPIED_NUMBERS_MAX = 1000;
 
     public enum Verdict {
         APPEND,
@@ -205,12 +210,18 @@ public final class ProducerTable implements ReplicatedTable {
         return state != null && state.number != null;
     }
 
-    /** Follows {@link #stored} for a producer that {@link #isNumbered}. */
-    public void storedNumber(long producerId, long number) {
+    /**
+     * Follows {@link #stored} for a producer that {@link #isNumbered}.
+     *
+     * @param endOffset after the batch; 0 if it is scheduled
+     */
+    public void storedNumber(long producerId, long number, long endOffset) {
         State state = Objects.requireNonNull(states.get(producerId));
         StoredNumber before = Objects.requireNonNull(state.number);
-        state.number =
-                before.toBuilder().setLast(Math.max(before.getLast(), number)).build();
+        state.number = before.toBuilder()
+                .setLast(Math.max(before.getLast(), number))
+                .setEndOffset(Math.max(before.getEndOffset(), endOffset))
+                .build();
     }
 
     /** The fence and the answer are one step. Otherwise a late batch of the earlier instance could take the numbers of the new one. */
@@ -235,9 +246,49 @@ public final class ProducerTable implements ReplicatedTable {
         return state.number;
     }
 
-    public void forgetNumbers() {
-        states.values().forEach(state -> state.number = null);
-        dirty.addAll(states.keySet());
+    /** The numbers from this period of deduplication, of the producers that were active last. */
+    public StoredNumbers numbers(long deduplicatesSince) {
+        List<Long> latestFirst = new ArrayList<>(states.keySet());
+        latestFirst.sort(Comparator.comparingLong(this::lastMs).reversed());
+        StoredNumbers.Builder numbers = StoredNumbers.newBuilder();
+        for (long id : latestFirst) {
+            StoredNumber number = Objects.requireNonNull(states.get(id)).number;
+            if (number != null
+                    && number.getLast() >= 0
+                    && number.getDeduplicatesSince() == deduplicatesSince
+                    && numbers.getByProducerCount() < COPIED_NUMBERS_MAX) {
+                numbers.putByProducer(id, number);
+            }
+        }
+        return numbers.build();
+    }
+
+    public void replaceNumbers(StoredNumbers numbers, long nowMs) {
+        forgetNumbers(number -> true);
+        numbers.getByProducerMap().forEach((id, number) -> {
+            State state = states.computeIfAbsent(id, absent -> new State());
+            state.number = number;
+            state.lastMs = nowMs;
+            dirty.add(id);
+        });
+    }
+
+    public void unmarkCopiedNumbers() {
+        states.forEach((id, state) -> {
+            if (state.number != null) {
+                state.number = state.number.toBuilder().clearCopied().build();
+                dirty.add(id);
+            }
+        });
+    }
+
+    public void forgetNumbers(Predicate<StoredNumber> which) {
+        states.forEach((id, state) -> {
+            if (state.number != null && which.test(state.number)) {
+                state.number = null;
+                dirty.add(id);
+            }
+        });
     }
 
     @Override

@@ -29,7 +29,9 @@ public final class MirrorServices {
         MirrorTopics topics = new MirrorTopics(node);
         MirrorViews views = new MirrorViews(node, new PartitionCuts(node));
         MirrorWrites writes = new MirrorWrites(node, log, topics);
-        node.api().add(new MirrorServices(node).service(topics, views, writes, offsets));
+        node.api()
+                .add(new MirrorServices(node)
+                        .service(topics, views, writes, offsets, new MirroredNumbers(node, log.appends())));
         node.api()
                 .addInternal(ApiService.of(MirrorNodeServiceGrpc.getServiceDescriptor())
                         .unary(MirrorNodeServiceGrpc.getInspectPartitionMethod(), views::inspect)
@@ -37,7 +39,12 @@ public final class MirrorServices {
                         .build());
     }
 
-    private ApiService service(MirrorTopics topics, MirrorViews views, MirrorWrites writes, MirroredOffsets offsets) {
+    private ApiService service(
+            MirrorTopics topics,
+            MirrorViews views,
+            MirrorWrites writes,
+            MirroredOffsets offsets,
+            MirroredNumbers numbers) {
         return ApiService.of(MirrorServiceGrpc.getServiceDescriptor())
                 .unary(MirrorServiceGrpc.getDescribeMirrorMethod(), current(views::describe))
                 .unary(MirrorServiceGrpc.getExportOffsetsMethod(), current(views::offsets))
@@ -65,6 +72,9 @@ public final class MirrorServices {
                         MirrorServiceGrpc.getCopyScheduledMethod(),
                         unaudited(
                                 "CopyScheduled", one -> one.getPartition().getTopic(), current(writes::copyScheduled)))
+                .unary(
+                        MirrorServiceGrpc.getCopyNumbersMethod(),
+                        unaudited("CopyNumbers", one -> one.getPartition().getTopic(), current(numbers::copy)))
                 .unary(
                         MirrorServiceGrpc.getCopyOffsetsMethod(),
                         unaudited("CopyOffsets", one -> one.getTopic(), current(offsets::copy)))

@@ -83,6 +83,7 @@ final class MirrorViews {
                                                 .addAllQueueGroups(groups)
                                                 .setRoutesVersion(image.routesVersion())
                                                 .setWithRetention(request.getWithRetention())
+                                                .setWithNumbers(request.getWithNumbers())
                                                 .build())
                                 .exceptionally(failure -> InspectPartitionResponse.newBuilder()
                                         .setPartition(
@@ -183,6 +184,10 @@ final class MirrorViews {
                                     .build());
         }
         TopicRow topic = node.state().image().topic(request.getTopicId());
+        if (request.getWithNumbers() && topic != null) {
+            response.getPartitionBuilder()
+                    .setNumbers(MirroredNumbers.of(replica, topic).toByteString());
+        }
         ReplicaLog log = replica.log();
         long start = log.startOffset();
         long stable = Math.max(start, replica.stableOffset());

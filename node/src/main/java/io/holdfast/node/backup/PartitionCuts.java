@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.holdfast.consensus.consumer.ConsumerGroupTable;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.queue.GroupStart;
 import io.holdfast.consensus.queue.state.QueueCuts;
 import io.holdfast.consensus.queue.state.QueueTable;
@@ -15,6 +16,7 @@ import io.holdfast.internal.v1.CutEndRequest;
 import io.holdfast.internal.v1.CutEndResponse;
 import io.holdfast.internal.v1.CutPositionsRequest;
 import io.holdfast.internal.v1.CutPositionsResponse;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.storage.log.OffsetRange;
@@ -61,21 +63,34 @@ public final class PartitionCuts {
                         leader -> BackupCutNodeServiceGrpc.newFutureStub(leader).cutEnd(request));
     }
 
-    /** Entries are applied meanwhile. Records leave the schedule for the log, so it comes first. The ranges must cover the end, so they follow. */
-    private static CutEndResponse endOf(PartitionReplica replica, CutEndRequest request) {
+    /** Entries are applied meanwhile. The ranges must cover the end, so they follow. */
+    private CutEndResponse endOf(PartitionReplica replica, CutEndRequest request) {
         CutEndResponse.Builder response = CutEndResponse.newBuilder();
         request.getUnstartedList()
                 .forEach(group -> response.putFirstOffsets(
                         group.getGroupId(), GroupStart.of(group).in(replica.queues())));
-        PartitionCut.Builder cut = replica.ask(ScheduleTable.TYPE, ScheduleTable::cut)
-                .setStartOffset(replica.log().startOffset());
-        long end = replica.log().nextOffset();
-        cut.setEndOffset(end)
-                .setSkipped(replica.log().skipped().within(cut.getStartOffset(), end))
+        TopicRow topic = node.state().image().topic(request.getTopicId());
+        // No entry is applied during a question, so the numbers are those at the end.
+        PartitionCut.Builder cut = topic == null || !topic.getConfig().getDeduplicate()
+                ? extent(replica)
+                : replica.ask(
+                        ProducerTable.TYPE,
+                        table -> extent(replica)
+                                .setNumbers(table.numbers(topic.getDeduplicatesSince())
+                                        .toByteString()));
+        long end = cut.getEndOffset();
+        cut.setSkipped(replica.log().skipped().within(cut.getStartOffset(), end))
                 .addAllUncommitted(bounds(replica.ask(OpenTransactions.TYPE, OpenTransactions::records), end))
                 .addAllUnrelayed(unrelayed(replica, end))
                 .setRelayState(replica.relay().cut(end).toByteString());
         return response.setPartition(cut).build();
+    }
+
+    /** Records leave the schedule for the log, so it comes first. */
+    private static PartitionCut.Builder extent(PartitionReplica replica) {
+        return replica.ask(ScheduleTable.TYPE, ScheduleTable::cut)
+                .setStartOffset(replica.log().startOffset())
+                .setEndOffset(replica.log().nextOffset());
     }
 
     static List<Long> unrelayed(PartitionReplica replica, long end) {

@@ -306,7 +306,7 @@ final class AccessTable {
                 MirrorServiceGrpc.getSetMirrorRoleMethod(),
                 copying(one -> one.getTopic(), cluster(ACTION_ALTER), topic(ACTION_ALTER, one -> one.getTopic())));
         put(MirrorServiceGrpc.getDiscardDivergedMethod(), cluster(ACTION_ALTER));
-        // For a mirror, MirrorServices also checks ALTER for these five.
+        // For a mirror, MirrorServices also checks ALTER for these six.
         put(
                 MirrorServiceGrpc.getCopyBatchesMethod(),
                 copying(
@@ -315,6 +315,12 @@ final class AccessTable {
                         one -> filling(one.getBatches().getPartition().getTopic())));
         put(
                 MirrorServiceGrpc.getCopyScheduledMethod(),
+                copying(
+                        one -> one.getPartition().getTopic(),
+                        cluster(ACTION_DESCRIBE),
+                        one -> filling(one.getPartition().getTopic())));
+        put(
+                MirrorServiceGrpc.getCopyNumbersMethod(),
                 copying(
                         one -> one.getPartition().getTopic(),
                         cluster(ACTION_DESCRIBE),
