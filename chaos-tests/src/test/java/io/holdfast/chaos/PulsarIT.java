@@ -12,15 +12,19 @@ import io.holdfast.chaos.workload.PulsarCommand;
 import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.TopicConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.pulsar.client.api.BatcherBuilder;
 import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerBuilder;
@@ -62,6 +66,49 @@ class PulsarIT {
         client.close();
         cluster.passed();
         cluster.close();
+    }
+
+    @Test
+    void shouldContinueANamedProducerOnEachNodeInTurn() throws Exception {
+        client.topics()
+                .create(
+                        "once",
+                        TopicConfig.builder().partitions(1).deduplicate(true).build());
+        Consumer<String> consumer = consumer("once", SubscriptionType.Exclusive).subscribe();
+        try (Producer<String> byKey = producer("once")
+                .producerName("till")
+                .batcherBuilder(BatcherBuilder.KEY_BASED)
+                .batchingMaxPublishDelay(1, HOURS)
+                .create()) {
+            var sent = Stream.of("a0", "b1", "a2", "b3")
+                    .map(value -> byKey.newMessage()
+                            .key(value.substring(0, 1))
+                            .value(value)
+                            .sendAsync())
+                    .toList();
+            byKey.flush();
+            sent.forEach(CompletableFuture::join);
+        }
+
+        for (int node = 1, last = 3; node <= 3; node++, last++) {
+            try (PulsarSocket owner = new PulsarSocket(cluster.pulsarAddress(node), PATIENCE);
+                    PulsarSocket rival = new PulsarSocket(cluster.pulsarAddress(node % 3 + 1), PATIENCE)) {
+                PulsarCommand opened =
+                        owner.ask(PulsarCommand.producer(1, "once", "till")).expect(Type.PRODUCER_SUCCESS);
+                assertThat(opened.command().getProducerSuccess().getLastSequenceId())
+                        .isEqualTo(last);
+                for (PulsarSocket socket : List.of(owner, rival)) {
+                    assertThat(socket.ask(PulsarCommand.producer(2, "once", "till"))
+                                    .summary())
+                            .startsWith("ProducerBusy");
+                }
+                owner.ask(PulsarCommand.send(1, last, "repeated")).expect(Type.SEND_RECEIPT);
+                owner.ask(PulsarCommand.send(1, last + 1, "node " + node)).expect(Type.SEND_RECEIPT);
+                owner.ask(PulsarCommand.closeProducer(1)).expect(Type.SUCCESS);
+            }
+        }
+
+        assertThat(consume(consumer, 7)).containsExactly("a0", "a2", "b1", "b3", "node 1", "node 2", "node 3");
     }
 
     @Test

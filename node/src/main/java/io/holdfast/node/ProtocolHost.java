@@ -85,6 +85,7 @@ public final class ProtocolHost {
     /** Starts all protocols, and then serves their clients and those of HTTP. */
     RunningGateways start(Logins logins) throws IOException {
         core.node().api().addInternal(core.gateway().reconnectAnswers().service());
+        core.node().api().addInternal(core.gateway().takeovers().service());
         base.protocols.all().forEach(protocol -> protocol.start(this));
         core.log().holders().protocolsStarted();
         core.router().protocolsStarted();

@@ -5,7 +5,6 @@ import io.holdfast.node.CoreServices;
 import io.holdfast.node.ProtocolHost;
 import io.holdfast.node.ProtocolPlugin;
 import io.holdfast.node.config.Setting;
-import io.holdfast.node.gateway.Takeovers;
 import io.holdfast.node.message.ContentMemory;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.queue.feed.LoggedQueues;
@@ -64,11 +63,11 @@ public final class RabbitMqPlugin implements ProtocolPlugin {
         ContentMemory memory = new ContentMemory(core.node().memory().share(MemoryUse.UNCOMMITTED));
         Function<String, JmsContext> jms = name ->
                 new JmsContext(core.gateway(), started, memory, core.gateway().newMetrics(name));
-        Takeovers takeovers = new Takeovers(core.node());
-        core.node().api().addInternal(takeovers.service());
         host.addGateway(
                 Setting.LISTEN_OPENWIRE_PORT,
-                () -> new OpenWireGateway(jms.apply(Setting.LISTEN_OPENWIRE_PORT.gateway()), takeovers));
+                () -> new OpenWireGateway(
+                        jms.apply(Setting.LISTEN_OPENWIRE_PORT.gateway()),
+                        core.gateway().takeovers()));
         host.addGateway(
                 Setting.LISTEN_AMQP_PORT,
                 () -> new Amqp10Gateway(

@@ -27,6 +27,7 @@ public class GatewayContext {
     private final Catalog catalog;
     private final Router router;
     private final ReconnectAnswers reconnectAnswers;
+    private final Takeovers takeovers;
 
     public GatewayContext(NodeContext node, GatewayOperations operations, Router router) {
         this.node = node;
@@ -34,6 +35,7 @@ public class GatewayContext {
         this.catalog = new Catalog(node);
         this.router = router;
         this.reconnectAnswers = new ReconnectAnswers(node);
+        this.takeovers = new Takeovers(node);
     }
 
     /** For a protocol that adds calls of its own. */
@@ -43,6 +45,7 @@ public class GatewayContext {
         this.catalog = common.catalog;
         this.router = common.router;
         this.reconnectAnswers = common.reconnectAnswers;
+        this.takeovers = common.takeovers;
     }
 
     /** The calls of the API. */
@@ -87,6 +90,10 @@ public class GatewayContext {
 
     public ReconnectAnswers reconnectAnswers() {
         return reconnectAnswers;
+    }
+
+    public Takeovers takeovers() {
+        return takeovers;
     }
 
     /** Converts one large request or response at a time. */

@@ -2,6 +2,8 @@ package io.holdfast.node.gateway;
 
 import io.holdfast.internal.v1.EndEarlierRequest;
 import io.holdfast.internal.v1.EndEarlierResponse;
+import io.holdfast.internal.v1.FindClaimRequest;
+import io.holdfast.internal.v1.FindClaimResponse;
 import io.holdfast.internal.v1.TakeoverServiceGrpc;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
@@ -12,16 +14,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Lets a client that has connected again end its earlier connection, whose node may not have noticed the break. Only the same user can do
- * that. In memory only; any thread.
+ * Decides between two connections of one user with the same id, on any nodes. Either the later one ends the earlier one, whose node may not
+ * have noticed the break, or the earlier one has a {@link Claim}. In memory only; any thread.
  */
 public final class Takeovers {
     private static final Duration NODE_WAIT = Duration.ofSeconds(15);
 
+    private static final Duration CLAIM_WAIT = Duration.ofSeconds(5);
     private static final EndEarlierResponse ENDED = EndEarlierResponse.getDefaultInstance();
 
     private final NodeContext node;
     private final Map<EndEarlierRequest, Supplier<CompletableFuture<?>>> open = new ConcurrentHashMap<>();
+    private final Map<EndEarlierRequest, Object> claims = new ConcurrentHashMap<>();
+
+    /** @param release must run, even if the claim is not granted */
+    public record Claim(CompletableFuture<Boolean> granted, Runnable release) {}
 
     public Takeovers(NodeContext node) {
         this.node = node;
@@ -30,6 +37,7 @@ public final class Takeovers {
     public ApiService service() {
         return ApiService.of(TakeoverServiceGrpc.getServiceDescriptor())
                 .unary(TakeoverServiceGrpc.getEndEarlierMethod(), (context, request) -> endHere(request))
+                .unary(TakeoverServiceGrpc.getFindClaimMethod(), (context, request) -> findHere(request))
                 .build();
     }
 
@@ -65,5 +73,35 @@ public final class Takeovers {
         return end == null
                 ? CompletableFuture.completedFuture(ENDED)
                 : end.get().thenApply(ok -> ENDED);
+    }
+
+    /**
+     * The claim is granted unless a node has one for this id. A node that does not answer has none, so its clients can fail over. Two claims
+     * at the same moment can both be refused.
+     */
+    public Claim claim(CommandConnection connection, String namespace, String id) {
+        EndEarlierRequest key = key(connection, namespace, id);
+        Object token = new Object();
+        return new Claim(
+                claims.putIfAbsent(key, token) == null
+                        ? isFreeElsewhere(key)
+                        : CompletableFuture.completedFuture(false),
+                () -> claims.remove(key, token));
+    }
+
+    private CompletableFuture<Boolean> isFreeElsewhere(EndEarlierRequest key) {
+        FindClaimRequest request = FindClaimRequest.newBuilder().setKey(key).build();
+        return node.forwarder()
+                .askAll(
+                        CLAIM_WAIT,
+                        () -> CompletableFuture.completedFuture(FindClaimResponse.getDefaultInstance()),
+                        other -> TakeoverServiceGrpc.newFutureStub(other).findClaim(request))
+                .thenApply(answers -> answers.stream().noneMatch(FindClaimResponse::getClaimed));
+    }
+
+    private CompletableFuture<FindClaimResponse> findHere(FindClaimRequest request) {
+        return CompletableFuture.completedFuture(FindClaimResponse.newBuilder()
+                .setClaimed(claims.containsKey(request.getKey()))
+                .build());
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.pulsar;
 
+import io.holdfast.node.gateway.Takeovers;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.v1.QueueOrder;
 import java.time.Duration;
@@ -29,21 +30,20 @@ final class ConnectionProducers {
     private final PulsarGateway gateway;
     private final Map<Long, Slot> slots = new HashMap<>();
 
-    /** Only one producer of a partition can have a name. */
-    record Claim(PulsarName topic, String name) {}
-
     /** A producer from its request until it is closed. */
     private static final class Slot {
         final long id;
-        final Claim claim;
-        boolean hasClaim;
+        final PulsarName topic;
+        final String name;
+        Runnable releaseName = () -> {};
 
         @Nullable
         PulsarProducer producer;
 
-        Slot(long id, Claim claim) {
+        Slot(long id, PulsarName topic, String name) {
             this.id = id;
-            this.claim = claim;
+            this.topic = topic;
+            this.name = name;
         }
 
         CompletableFuture<Void> answered() {
@@ -87,12 +87,13 @@ final class ConnectionProducers {
                 ? request.getProducerName()
                 : Long.toUnsignedString(ThreadLocalRandom.current().nextLong(), Character.MAX_RADIX);
         checkName(name);
-        Slot slot = new Slot(request.getProducerId(), new Claim(PulsarName.parse(request.getTopic()), name));
+        Slot slot = new Slot(request.getProducerId(), PulsarName.parse(request.getTopic()), name);
         CompletableFuture<Void> replaced = close(slot.id);
         session.connection().socket().takeMemory(PRODUCER_BYTES);
         slots.put(slot.id, slot);
         Executor loop = session.connection().loop();
-        return replaced.thenCompose(ok -> gateway.topics.open(session.context(), slot.claim.topic, true))
+        return replaced.thenCompose(ok -> gateway.topics.open(session.context(), slot.topic, true))
+                .thenComposeAsync(topic -> claimName(slot, request, topic).thenApply(ok -> topic), loop)
                 .thenComposeAsync(topic -> start(slot, request, topic), loop)
                 .whenCompleteAsync(
                         (answer, failure) -> {
@@ -103,23 +104,35 @@ final class ConnectionProducers {
                         loop);
     }
 
-    private CompletableFuture<BaseCommand> start(Slot slot, CommandProducer request, TopicView topic) {
+    /** Only one producer of a partition can have a name. */
+    private CompletableFuture<Void> claimName(Slot slot, CommandProducer request, TopicView topic) {
         checkOpen(slot);
         // With a generated name, the other producer is the same one on a connection that the client has given up.
-        slot.hasClaim = gateway.producerNames.add(slot.claim);
-        if (!slot.hasClaim && request.isUserProvidedProducerName()) {
-            throw new PulsarError(
-                    ServerError.ProducerBusy,
-                    "use another name: the producer " + slot.claim.name + " is already connected to the topic");
+        if (!request.hasProducerName() || !request.isUserProvidedProducerName()) {
+            return CompletableFuture.allOf();
         }
-        int partition = slot.claim.topic.partition();
+        Takeovers.Claim claim = gateway.core
+                .takeovers()
+                .claim(session.connection(), topic.id() + "/" + slot.topic.partition(), slot.name);
+        slot.releaseName = claim.release();
+        return claim.granted().thenAccept(isGranted -> {
+            if (!isGranted) {
+                throw new PulsarError(
+                        ServerError.ProducerBusy,
+                        "use another name: the producer " + slot.name + " is already connected to the topic");
+            }
+        });
+    }
+
+    private CompletableFuture<BaseCommand> start(Slot slot, CommandProducer request, TopicView topic) {
+        checkOpen(slot);
+        int partition = slot.topic.partition();
         CompletableFuture<byte[]> schemaVersion = new PulsarSchemas(gateway.core)
                 .ofProducer(session.context(), topic.name(), request.hasSchema() ? request.getSchema() : null);
         return schemaVersion
-                .thenCompose(ok -> createInitialSubscription(slot.claim.topic, request))
+                .thenCompose(ok -> createInitialSubscription(slot.topic, request))
                 .thenComposeAsync(
-                        ok -> session.publisher()
-                                .open(topic.name(), partition, slot.claim.name, PulsarProducer::isSentAgain),
+                        ok -> session.publisher().open(topic.name(), partition, slot.name, PulsarProducer::isSentAgain),
                         gateway.core.executor())
                 .thenApplyAsync(
                         publisher -> {
@@ -127,12 +140,12 @@ final class ConnectionProducers {
                             slot.producer =
                                     new PulsarProducer(session, topic, partition, publisher, () -> disconnect(slot));
                             if (request.hasProducerName()) {
-                                session.connection().socket().identify(slot.claim.name, "");
+                                session.connection().socket().identify(slot.name, "");
                             }
                             BaseCommand answer = PulsarFrame.of(BaseCommand.Type.PRODUCER_SUCCESS);
                             answer.setProducerSuccess()
                                     .setRequestId(request.getRequestId())
-                                    .setProducerName(slot.claim.name)
+                                    .setProducerName(slot.name)
                                     .setLastSequenceId(publisher.lastNumber())
                                     .setSchemaVersion(schemaVersion.join());
                             return answer;
@@ -179,9 +192,7 @@ final class ConnectionProducers {
         if (!slots.remove(slot.id, slot)) {
             return false;
         }
-        if (slot.hasClaim) {
-            gateway.producerNames.remove(slot.claim);
-        }
+        slot.releaseName.run();
         session.connection().socket().releaseMemory(PRODUCER_BYTES);
         return true;
     }

@@ -7,8 +7,6 @@ import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.message.BrokerSession;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Serves clients that speak the binary protocol of Pulsar. Each node serves all topics. */
 public final class PulsarGateway implements CommandGateway {
@@ -20,7 +18,6 @@ public final class PulsarGateway implements CommandGateway {
     final PulsarTopics topics;
     final ReaderNames readers = new ReaderNames();
     final OpenConnections<PulsarSession> connections;
-    final Set<ConnectionProducers.Claim> producerNames = ConcurrentHashMap.newKeySet();
 
     public PulsarGateway(GatewayContext core, BrokerSession.Opener broker) {
         this.broker = broker;

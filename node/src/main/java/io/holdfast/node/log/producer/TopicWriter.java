@@ -256,7 +256,7 @@ final class TopicWriter {
         return batch.stream()
                 .map(PendingRecord::ticket)
                 .filter(Objects::nonNull)
-                .map(ticket -> ticket.connection())
+                .map(PublisherOrder.Ticket::connection)
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
