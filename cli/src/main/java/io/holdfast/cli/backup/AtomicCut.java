@@ -109,7 +109,9 @@ final class AtomicCut implements CutSource {
         TopicPartition source = BatchCopier.partition(log.topic(), partition);
         List<Long> open = cut.uncommitted();
         long end = cut.end();
-        while (!open.isEmpty() && open.get(open.size() - 1) == end) { // only committed records need a tail
+        // A copy of a stream takes its gaps only if it reaches the end that they name.
+        boolean keepsEnd = log.topic().config().stream() != null;
+        while (!keepsEnd && !open.isEmpty() && open.get(open.size() - 1) == end) { // only committed records need a tail
             end = open.get(open.size() - 2);
             open = open.subList(0, open.size() - 2);
         }
