@@ -8,6 +8,8 @@ import io.holdfast.cli.mirror.DisturbedPromotion;
 import io.holdfast.client.Binding;
 import io.holdfast.client.CancelResult;
 import io.holdfast.client.ErrorReason;
+import io.holdfast.client.ExchangeAdmin;
+import io.holdfast.client.ExchangeMessage;
 import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -15,11 +17,14 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.Transaction;
+import io.holdfast.client.TransactionSettings;
 import io.holdfast.node.Node;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
@@ -337,6 +342,68 @@ class PromotedStateTest {
         standby.takeOver(main, "orders");
         standby.client.schedules().commit(open);
         assertThat(here.committed()).containsExactly("commit copied", "commit lost", "open");
+    }
+
+    @Test
+    void shouldKeepTheTransactionsOfAStreamThatEndAfterItsDemotion() throws Exception {
+        main.client
+                .topics()
+                .create(
+                        "prices",
+                        TopicConfig.builder().subjects("prices.>").stream(StreamConfig.builder()
+                                        .subjectRecordsMax(1)
+                                        .build())
+                                .build());
+        try (Producer plain = main.client.newProducer();
+                Producer one = transactional("one");
+                Producer other = transactional("other")) {
+            plain.send(price("tea", "replaced")).join();
+            plain.send(price("rice", "kept")).join();
+            Transaction committed = one.beginTransaction();
+            committed.send(price("tea", "committed")).join();
+            try (Transaction aborted = other.beginTransaction()) {
+                aborted.send(price("rice", "aborted")).join();
+                standby.mirror(main, "prices", () -> standby.end("prices") == 2);
+                main.run("mirror demote prices");
+                committed.commit();
+            }
+        }
+
+        standby.takeOver(main, "prices");
+
+        await(() -> standby.prices().size() <= 2);
+        assertThat(standby.prices()).containsExactly("kept", "committed");
+    }
+
+    private Producer transactional(String id) {
+        return main.client.newTransactionalProducer(
+                new TransactionSettings(id, Duration.ofMinutes(10)), ProducerSettings.DEFAULT);
+    }
+
+    private static ProducerRecord price(String product, String value) {
+        return ProducerRecord.of("prices", null, value.getBytes(UTF_8)).withSubject("prices." + product);
+    }
+
+    @Test
+    void shouldMoveADeadLetterWhoseTargetIsDemotedFirst() throws Exception {
+        ExchangeAdmin exchanges = main.client.exchanges();
+        exchanges.declare(QueueDeclaration.of("work"));
+        exchanges.declare(QueueDeclaration.of("other"));
+        exchanges.declare(
+                QueueDeclaration.of("delay").withArguments(Map.of("x-message-ttl", 1L, "x-dead-letter-exchange", "")));
+        exchanges.bind(Binding.toQueue("amq.fanout", "delay", ""));
+        main.run("mirror demote work");
+        for (String queue : List.of("work", "other")) { // the second letter shows that the first one was tried
+            exchanges.publish(new ExchangeMessage("/", "amq.fanout", queue, "job".getBytes(UTF_8), Map.of(), Map.of()));
+        }
+        await(() -> main.end("other") == 1);
+
+        standby.takeOver(main, "*");
+
+        assertThat(standby.client
+                        .queueLeases("work", "declared", "worker")
+                        .poll(1, Duration.ofSeconds(30), Duration.ofMinutes(1)))
+                .hasSize(1);
     }
 
     @Test

@@ -55,6 +55,8 @@ public interface DeadLetterRoute {
         UNROUTED,
         /** One of its queues is full. */
         FULL,
+        /** One of its queues is a mirror, or has been demoted. */
+        READ_ONLY,
         /** One of its queues can never take it, for example because of its size. Or it would circle through all of them. */
         UNFIT
     }

@@ -1,6 +1,7 @@
 package io.holdfast.node.queue;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Sets;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -135,12 +136,13 @@ final class DeadLetterExchangeSender {
     private CompletableFuture<Void> note(
             PartitionReplica replica, GroupRow group, List<DeadLetter> letters, List<Result> results) {
         DeadLetterSource source = replica.queues().coordinator().deadLetters();
-        Set<Result> waiting = reasonsToWait(group);
+        // Topics are demoted one by one. A letter that waits moves to the other cluster with its group.
+        Set<Result> waiting = Sets.union(reasonsToWait(group), Set.of(Result.READ_ONLY));
         int count = countLeaving(results.stream().map(waiting::contains).toList(), source, group);
         if (count == 0) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "the dead-letter exchange has no queue for them, or a full one");
+                    "the dead-letter exchange has no queue for them, or a full or read-only one");
         }
         QueueDeadRouted.Builder routed = QueueDeadRouted.newBuilder();
         for (int i = 0; i < count; i++) {

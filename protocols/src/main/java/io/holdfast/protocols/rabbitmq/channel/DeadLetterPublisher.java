@@ -239,7 +239,8 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         Result result = switch (outcome) {
             case STORED -> Result.STORED;
             case GONE -> Result.UNROUTED;
-            case REFUSED, NO_ROOM, READ_ONLY -> Result.FULL;
+            case REFUSED, NO_ROOM -> Result.FULL;
+            case READ_ONLY -> Result.READ_ONLY;
             case UNFIT -> Result.UNFIT;
             case FAILED ->
                 throw Refusal.later(
