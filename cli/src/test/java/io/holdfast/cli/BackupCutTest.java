@@ -20,6 +20,8 @@ import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueLeases;
 import io.holdfast.client.Settlement;
+import io.holdfast.client.StreamConfig;
+import io.holdfast.client.StreamState;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -27,6 +29,8 @@ import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.internal.v1.RelayCut;
 import io.holdfast.node.Node;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.PublishRequest;
 import java.nio.file.Path;
@@ -209,6 +213,82 @@ class BackupCutTest {
         client.schedules().commit("then", late.id(), late.messageId());
         assertThat(then.committed()).containsExactly("committed before", "committed after");
         assertThat(then.undecided()).containsExactly("in both", "between", "new");
+    }
+
+    @Test
+    void shouldRestoreTheRecordsThatWaitedAtATimeAndAreNewerThanTheEarlierBackup() throws Exception {
+        client.topics().create("orders", 1, 1);
+        PreparedOrders orders = new PreparedOrders(client, "orders");
+        backUp(folder);
+        Instant at;
+        try (Producer producer = client.newProducer()) {
+            client.schedules().commit(orders.prepare("committed before"));
+            PreparedRecord open = orders.prepare("committed after");
+            client.backups().cuts().hold(1, true);
+            producer.send(record("orders", "due after")
+                            .withDeliverAt(Instant.now().plusMillis(300)))
+                    .join();
+            producer.send(record("orders", "due much later")
+                            .withDeliverAt(Instant.now().plus(LONG)))
+                    .join();
+            at = Instant.now();
+            await(() -> System.currentTimeMillis() > at.toEpochMilli());
+            client.backups().cuts().release(1);
+            await(() -> orders.committed().size() == 2);
+            client.schedules().commit(open);
+            client.schedules().commit(orders.prepare("prepared too late"));
+            producer.send(record("orders", "scheduled too late")
+                            .withDeliverAt(Instant.now().plus(LONG)))
+                    .join();
+            byte[] time = Long.toString(at.toEpochMilli()).getBytes(UTF_8);
+            producer.send(new ProducerRecord(
+                            "orders",
+                            0,
+                            null,
+                            "forwarded".getBytes(UTF_8),
+                            List.of(new RecordHeader(HeaderNames.PREPARED_AT_MS, time)),
+                            0))
+                    .join();
+        }
+        backUp(folder);
+        clear();
+
+        CommandRun.output("backup", "restore", folder.toString(), "--at=" + at, "-a", node.address());
+
+        await(() -> client.schedules().list("orders", "", 10).records().stream()
+                .allMatch(one -> one.deliverAt().isAfter(Instant.now())));
+        assertThat(orders.committed()).containsExactly("committed before", "due after", "committed after");
+        assertThat(client.schedules().list("orders", "", 10).records())
+                .map(one -> new String(one.record().value(), UTF_8))
+                .containsExactly("due much later");
+    }
+
+    @Test
+    void shouldKeepTheDeletionsOfAStreamThatEndsWithAnOpenTransaction() {
+        client.topics()
+                .create(
+                        "log",
+                        TopicConfig.builder().stream(
+                                        StreamConfig.builder().recordsMax(2).build())
+                                .build());
+        try (Producer producer = client.newProducer();
+                Producer slow = transactional("slow")) {
+            producer.send(record("log", "oldest")).join();
+            producer.send(record("log", "deleted")).join();
+            backUp(folder);
+            client.streams().delete("log", 1);
+            producer.send(record("log", "newest")).join();
+            try (Transaction open = slow.beginTransaction()) {
+                open.send(record("log", "open")).join();
+                backUp(folder);
+            }
+        }
+
+        restore(folder);
+
+        assertThat(client.streams().describe("log"))
+                .returns(2L, StreamState::records)
+                .returns(0L, StreamState::firstOffset);
     }
 
     @Test

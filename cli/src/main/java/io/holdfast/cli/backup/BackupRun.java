@@ -156,7 +156,9 @@ final class BackupRun {
                 if (e.reason() != ErrorReason.PERMISSION_DENIED) {
                     throw e;
                 }
-                Output.error("a transaction that commits during this backup can be partial in it: " + e.getMessage());
+                Output.error(
+                        "a transaction that commits during this backup can be partial in it, and bound queues can miss the records that wait for them: "
+                                + e.getMessage());
             }
         }
         return new OrderedCut(client, copier);

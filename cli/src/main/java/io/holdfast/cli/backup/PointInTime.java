@@ -13,7 +13,6 @@ import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
-import io.holdfast.cli.copy.PreparedIdentity;
 import io.holdfast.cli.declare.DeclarationText;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.declare.Declarations.Name;
@@ -52,8 +51,8 @@ final class PointInTime {
     /** The topics that only the later backup has, by name. */
     private final Map<String, TopicPart> added = new LinkedHashMap<>();
 
-    /** By topic id: the records that were prepared by the time, and are still undecided in the later backup. */
-    private final ListMultimap<Long, ScheduledRecord> prepared = ArrayListMultimap.create();
+    /** By topic id: see {@link ScheduleAtTime}. */
+    private final ListMultimap<Long, ScheduledRecord> scheduled = ArrayListMultimap.create();
 
     private PointInTime(BackupFolder folder, Snapshot earlier, Snapshot later, Instant at) {
         this.folder = folder;
@@ -90,7 +89,6 @@ final class PointInTime {
 
     private RestoreChoice choice(Predicate<String> isWanted, boolean splitsTransactions, boolean hasPositions)
             throws IOException {
-        findPrepared(isWanted);
         chooseTopics(isWanted);
         if (!splitsTransactions && spanning.producers() > 0) {
             Output.error(
@@ -106,7 +104,7 @@ final class PointInTime {
                 Stream.concat(
                         earlier.topics().stream().map(Source::new),
                         later.topics().stream()
-                                .map(topic -> new Source(topic, isLeftOut, prepared.get(topic.topicId())))));
+                                .map(topic -> new Source(topic, isLeftOut, scheduled.get(topic.topicId())))));
     }
 
     /** Stands for the earlier backup if there is none. */
@@ -166,19 +164,6 @@ final class PointInTime {
                 later.lacks() == null ? earlier.lacks() : later.lacks());
     }
 
-    private void findPrepared(Predicate<String> isWanted) throws IOException {
-        for (TopicPart topic : later.topics()) {
-            if (isWanted.test(topic.name()) && later.hasPrepared(topic.name())) {
-                folder.readScheduled(later, topic.name()).stream()
-                        .filter(ScheduledRecord::isPrepared)
-                        .filter(one -> PreparedIdentity.of(one.record())
-                                .filter(identity -> identity.preparedMs() <= at.toEpochMilli())
-                                .isPresent())
-                        .forEach(one -> prepared.put(topic.topicId(), one));
-            }
-        }
-    }
-
     private void chooseTopics(Predicate<String> isWanted) throws IOException {
         Map<Long, TopicPart> ofEarlier = Maps.uniqueIndex(earlier.topics(), TopicPart::topicId);
         Map<Long, TopicPart> ofLater = Maps.uniqueIndex(later.topics(), TopicPart::topicId);
@@ -193,7 +178,7 @@ final class PointInTime {
                     && !CutPart.in(later).deletedTopics().contains(topic.name())) {
                 TopicPart then = with(topic, topic.settings(), ranges(List.of(), topic));
                 if (then.records() > 0
-                        || prepared.containsKey(topic.topicId())
+                        || scheduled.get(topic.topicId()).stream().anyMatch(ScheduledRecord::isPrepared)
                         || !(earlierNames.contains(topic.name()) || times.isCreatedAfter(topic.name(), at))) {
                     added.put(topic.name(), then);
                 }
@@ -218,7 +203,7 @@ final class PointInTime {
         List<Range> ranges = ranges(before.partitions(), after);
         int count = before.partitions().size();
         boolean hasGrown = ranges.stream().skip(count).anyMatch(range -> range.end() > range.start())
-                || prepared.get(after.topicId()).stream().anyMatch(one -> one.partition() >= count);
+                || scheduled.get(after.topicId()).stream().anyMatch(one -> one.partition() >= count);
         return hasGrown
                 ? new TopicPart(
                         before.name(),
@@ -232,6 +217,7 @@ final class PointInTime {
 
     private List<Range> ranges(List<Range> before, TopicPart after) throws IOException {
         List<Range> ranges = new ArrayList<>();
+        ScheduleAtTime schedule = new ScheduleAtTime(folder, earlier, later, after, at);
         for (int p = 0; p < after.partitions().size(); p++) {
             long start = after.partitions().get(p).start();
             Range known = p < before.size() ? before.get(p) : new Range(start, start);
@@ -239,13 +225,14 @@ final class PointInTime {
                 Output.error("no backup has the offsets " + known.end() + " to " + (start - 1) + " of " + after.name()
                         + "/" + p + ": they were written and deleted between two backups");
             }
-            ranges.add(untilTime(after, p, known));
+            ranges.add(untilTime(after, p, known, schedule));
         }
+        scheduled.putAll(after.topicId(), schedule.records());
         return ranges;
     }
 
-    /** Also reads the records after the time, because they tell which transactions were open. */
-    private Range untilTime(TopicPart topic, int partition, Range known) throws IOException {
+    /** Also reads the records after the time, because they tell which transactions were open, and which records waited. */
+    private Range untilTime(TopicPart topic, int partition, Range known, ScheduleAtTime schedule) throws IOException {
         long end = known.end();
         long skipped = known.skipped();
         try (PartitionBatches batches = new PartitionBatches(
@@ -255,6 +242,8 @@ final class PointInTime {
                 if (isBefore) {
                     skipped += Math.max(0, frame.firstOffset() - end);
                     end = Math.max(end, frame.end());
+                } else {
+                    schedule.add(partition, frame);
                 }
                 spanning.add(frame, isBefore);
                 progress.add(frame.recordCount(), frame.batch().remaining());

@@ -34,9 +34,9 @@ record RestoreChoice(
     /**
      * The records of a topic in one backup.
      *
-     * @param prepared those to restore besides the schedule of {@link RestoreChoice#records}
+     * @param scheduled those to restore besides the schedule of {@link RestoreChoice#records}
      */
-    record Source(TopicPart topic, Predicate<Frame> isLeftOut, List<ScheduledRecord> prepared) {
+    record Source(TopicPart topic, Predicate<Frame> isLeftOut, List<ScheduledRecord> scheduled) {
         Source(TopicPart topic) {
             this(topic, frame -> false, List.of());
         }
@@ -112,10 +112,10 @@ record RestoreChoice(
         return sourcesOf(topic).size() > 1;
     }
 
-    /** The records that were prepared between the earlier backup and the time. Can also have older ones. */
-    List<ScheduledRecord> laterPrepared(TopicPart topic) {
+    /** The records that were scheduled or prepared between the earlier backup and the time. Can also have older ones. */
+    List<ScheduledRecord> laterScheduled(TopicPart topic) {
         return sourcesOf(topic).stream()
-                .flatMap(source -> source.prepared.stream())
+                .flatMap(source -> source.scheduled.stream())
                 .toList();
     }
 

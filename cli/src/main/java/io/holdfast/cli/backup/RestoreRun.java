@@ -216,7 +216,7 @@ final class RestoreRun {
         boolean needsOthers = !topic.config().subjects().isEmpty()
                 || topic.name().equals(SubjectHomes.FALLBACK)
                 || choice.records().scheduled().containsKey(topic.part().name())
-                || !choice.laterPrepared(topic.part()).isEmpty()
+                || !choice.laterScheduled(topic.part()).isEmpty()
                 || plan.groups(topic).stream()
                         .anyMatch(one -> one.group().config().deadLetterExchange() != null);
         return failures.stream().anyMatch(one -> needsOthers || one.topic().equals(topic.name()));

@@ -63,7 +63,7 @@ record SavedState(BackupFolder folder, RestoreChoice choice, Map<String, SavedTo
     private Stream<ScheduledRecord> scheduled(TopicPart topic) {
         Set<ScheduledRecord> records = new TreeSet<>(ScheduleCopy.ORDER);
         records.addAll(ItemFile.unchecked(() -> folder.readScheduled(choice.records(), topic.name())));
-        records.addAll(choice.laterPrepared(topic));
+        records.addAll(choice.laterScheduled(topic));
         return records.stream();
     }
 

@@ -30,7 +30,7 @@ public record Fingerprint(long offset, long appendMs, HashCode content) {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    static HashCode contentOf(LogRecord record) {
+    public static HashCode contentOf(LogRecord record) {
         RecordBatchBuilder single = new RecordBatchBuilder(Compression.NONE);
         single.add(record);
         return Hashing.murmur3_128().hashBytes(single.build());

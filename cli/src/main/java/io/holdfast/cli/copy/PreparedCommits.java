@@ -21,7 +21,7 @@ public record PreparedCommits(HoldfastClient cluster, Topic topic) {
     private static final int READ_BYTES = 1 << 20;
 
     /** Different leaders can have stamped the prepare and the commit. */
-    private static final long CLOCKS_APART_MS = 300_000;
+    public static final long CLOCKS_APART_MS = 300_000;
 
     /**
      * For a read-only topic whose log is newer than its schedule. Removes the prepared records that the log has, or their producers would
