@@ -23,5 +23,5 @@ mkdir -p "$suites/target/logs"
 # Our classes take the place of Kafka's, so they come first.
 # On two cores, each asynchronous task would get a thread of its own, which Kafka's tests can take for a leak.
 exec "$java" -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.util.concurrent.ForkJoinPool.common.parallelism=4 \
-  -Dholdfast.jars="$root/target/launcher/chaos-tests/*" -Dholdfast.logs="$suites/target/logs" \
+  -Dholdfast.jars="$root/target/launcher/cli/*:$root/target/launcher/chaos-tests/*" -Dholdfast.logs="$suites/target/logs" \
   -cp "$suites/target/classes:$suites/target/lib/*" io.holdfast.suites.SuiteRun "$@" 2> "$suites/target/logs/failures.log"

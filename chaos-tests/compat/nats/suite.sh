@@ -17,7 +17,7 @@ bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 (cd "$root" && ./mvnw -q -f "$suite/pom.xml" package)
 
 cd "$suite/target"
-path="classes:src/test/resources:lib/*:$root/target/launcher/chaos-tests/*"
+path="classes:src/test/resources:lib/*:$root/target/launcher/cli/*:$root/target/launcher/chaos-tests/*"
 rm -rf classes certificates tmp
 mkdir tmp
 # The compiler takes EmbeddedNode from the source path, because the nodes' jars do not include it.
