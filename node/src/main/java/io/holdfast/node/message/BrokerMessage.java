@@ -1,8 +1,10 @@
 package io.holdfast.node.message;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import io.holdfast.v1.TypedValue;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message of AMQP or STOMP, as exchanges and declared queues handle it. {@link MessageRecords} stores it as a record.
@@ -31,5 +33,12 @@ public record BrokerMessage(
 
     public BrokerMessage withHeaders(Map<String, TypedValue> changed) {
         return new BrokerMessage(exchange, routingKey, properties, changed, body);
+    }
+
+    /** The id by which a repeated send is recognized, or null. In AMQP 0.9.1 and STOMP, different messages can have the same id. */
+    public @Nullable String dedupId() {
+        return headers.containsKey(JmsFields.BODY) && !headers.containsKey(JmsFields.OF_STOMP)
+                ? Strings.emptyToNull(properties.text(MessageProperty.MESSAGE_ID))
+                : null;
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.node.message;
 
-import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.holdfast.record.HeaderNames;
@@ -35,13 +34,6 @@ public final class JmsFields {
     public static boolean isPersistent(BrokerMessage message) {
         String mode = message.properties().text(MessageProperty.DELIVERY_MODE);
         return mode == null ? !message.headers().containsKey(OF_STOMP) : !mode.equals("1");
-    }
-
-    /** The id by which a repeated send is recognized; null if the message has none, or is not one of JMS. */
-    public static @Nullable String messageId(BrokerMessage message) {
-        return message.headers().containsKey(BODY) && !message.headers().containsKey(OF_STOMP)
-                ? Strings.emptyToNull(message.properties().text(MessageProperty.MESSAGE_ID))
-                : null;
     }
 
     /** 0 for never, as for a dead letter. */

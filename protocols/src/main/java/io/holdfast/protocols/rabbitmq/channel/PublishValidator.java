@@ -6,7 +6,6 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.message.BrokerMessage;
-import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.RequestContext;
@@ -104,7 +103,7 @@ final class PublishValidator {
     private List<MessageCopy> copies(BrokerMessage message, MessageRoute route, List<Subject> inboxes) {
         CopyRouter.Routed made = parts.copies().make(message, route);
         List<MessageCopy> copies = made.copies();
-        String id = JmsFields.messageId(message);
+        String id = message.dedupId();
         if (id != null && parts.node().state().image().supports(FeatureLevel.FOURTH)) { // for ids in transactions
             copies.replaceAll(copy -> copy instanceof MessageCopy.Logged queued ? queued.withId(id) : copy);
         }
