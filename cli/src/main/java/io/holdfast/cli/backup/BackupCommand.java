@@ -184,8 +184,8 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Restores a backup into a cluster: settings, records with their offsets and times, group positions,"
                         + " snapshots, scheduled and prepared records, exchanges with their queues, and the sessions and retained messages of"
-                        + " MQTT. The cluster must not have topics with the same names. A queue"
-                        + " group gets records again that it had settled out of order."
+                        + " MQTT. The cluster must not have topics with the same names. If the backup is partial or from below feature level 3, a queue"
+                        + " group can get records again that it had settled out of order."
             },
             footer = {
                 "",
