@@ -11,6 +11,7 @@ import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.ExchangeMessage;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueDeclaration;
+import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueLeases;
 import io.holdfast.client.Settlement;
 import io.holdfast.testing.EmbeddedNode;
@@ -206,6 +207,22 @@ class DeclarationsTest {
         exchanges.deleteExchange("shop", "dead", false);
         run(0, "backup restore " + backups + " --topic " + failed);
         assertThat(exchanges.bindings("shop")).extracting(Binding::source).containsOnly("dead", "amq.direct");
+    }
+
+    @Test
+    void shouldNotExcludeAPartitionAgainFromAnOlderConfiguration() {
+        client.topics().create("t", 2, 1);
+        QueueGroupConfig older =
+                QueueGroupConfig.builder().excludedPartitions(List.of(1)).build();
+        client.queueGroups().create("t", "g", older);
+        String exported = export();
+        client.queueGroups().update("t", "g", config -> config.excludedPartitions(List.of()));
+
+        assertThat(run(0, exported, "apply", "-f", "-")).doesNotContain("excluded");
+        client.queueGroups().update("t", "g", older);
+
+        assertThat(client.queueGroups().get("t", "g").config().excludedPartitions())
+                .isEmpty();
     }
 
     private String settleNext(String topic, Settlement.Outcome outcome) {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param delayAfterLease a record whose lease has expired waits for the retry delay. Otherwise it is delivered again at once
  * @param streamConsumer makes a new group a consumer of JetStream. null: it is none, or in an update: this stays as it is
  * @param ephemeral a new group is deleted when it has no consumers, after at most 30 s. An update cannot change it
- * @param excludedPartitions the group delivers and keeps no records of these. Empty in a whole new configuration: they stay as they are
+ * @param excludedPartitions the group delivers and keeps no records of these. An update with a whole configuration leaves them as they are
  */
 public record QueueGroupConfig(
         @Nullable Position start,

@@ -67,7 +67,7 @@ public final class QueueCopy {
             configure(group, null);
         } else if (!config.equals(withoutStart(known.group()))) {
             client.queueGroups().update(to.name(), group.name(), config);
-            // A whole configuration does not clear them.
+            // A whole configuration does not change them.
             client.queueGroups()
                     .update(to.name(), group.name(), now -> now.excludedPartitions(config.excludedPartitions()));
         }

@@ -178,7 +178,11 @@ final class DeclaredChanges {
                             topic, config, () -> client.queueGroups().validate(topic, name, config)),
                     () -> client.queueGroups().create(topic, name, config));
         } else {
-            QueueGroupConfig changed = config.toBuilder().start(null).build(); // only a new group uses it
+            // Only a new group uses these two.
+            QueueGroupConfig changed = config.toBuilder()
+                    .start(null)
+                    .excludedPartitions(before.excludedPartitions())
+                    .build();
             Runnable check = () -> {
                 CreationSettings.difference(before, config).ifPresent(setting -> refuse(setting, "queue group"));
                 validateGroup(topic, changed, () -> client.queueGroups().validateUpdate(topic, name, changed));

@@ -45,8 +45,7 @@ public final class QueueGroupMessages {
             case QueueConfig.FILTER_FIELD_NUMBER -> config.filter() != null;
             case QueueConfig.STREAM_CONSUMER_FIELD_NUMBER -> config.streamConsumer() != null;
             case QueueConfig.EPHEMERAL_FIELD_NUMBER -> config.ephemeral();
-            case QueueConfig.EXCLUDED_PARTITIONS_FIELD_NUMBER ->
-                !config.excludedPartitions().isEmpty();
+            case QueueConfig.EXCLUDED_PARTITIONS_FIELD_NUMBER -> false; // an outdated list would drop a backlog
             default -> true;
         });
     }
