@@ -178,6 +178,17 @@ class FixtureWriterTest {
     }
 
     @Test
+    void writeCopiedNumbers() throws Exception {
+        writeTopics("copied-numbers", (client, topic) -> new StoredCopiedNumbers(client, topic).write());
+    }
+
+    @Test
+    void writeExclusions() throws Exception {
+        writeTopics(
+                "exclusions", (client, topic) -> new StoredExclusions(client, topic).write(), StoredExclusions.SETTING);
+    }
+
+    @Test
     void writeSelections() throws Exception {
         writeTopics("selections", (client, topic) -> new StoredSelections(client).write(topic));
     }

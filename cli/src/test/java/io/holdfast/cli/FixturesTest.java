@@ -302,9 +302,26 @@ class FixturesTest {
         }
     }
 
+    @Test
+    void shouldOpenCopiedNumbers() throws Exception {
+        openAndRestore(
+                4,
+                "copied-numbers",
+                (client, topic) -> new StoredCopiedNumbers(client, topic).assertKeptOnlyTheFirstNumber());
+    }
+
+    @Test
+    void shouldOpenTheExcludedPartitionsOfAGroup() throws Exception {
+        openAndRestore(4, "exclusions", (client, topic) -> new StoredExclusions(client, topic).assertStored());
+    }
+
     private void openAndRestore(int level, String name, BiConsumer<HoldfastClient, String> check) throws Exception {
         List<String> topics = List.of("checkpoint", "log");
-        try (Node node = OneNode.start(unzip(level, "ratis-" + name), host, "partitions.engine=ratis");
+        try (Node node = OneNode.start(
+                        unzip(level, "ratis-" + name),
+                        host,
+                        "partitions.engine=ratis",
+                        "producers.named-idle-expiry=4000d");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             topics.forEach(topic -> check.accept(client, topic));
             topics.forEach(client.topics()::delete);
