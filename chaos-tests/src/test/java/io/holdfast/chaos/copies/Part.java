@@ -50,6 +50,7 @@ interface Part {
                 new SessionPart(),
                 new MessageIdPart(),
                 new SchemaPart(),
+                new PulsarPart(),
                 new ClockPart(),
                 new SchedulePart(),
                 new PreparedPart(),

@@ -21,8 +21,7 @@ class PartsTest {
             "MirrorReports", "a running mirror repeats them every few seconds",
             "Recoveries", "they concern the replicas of this cluster",
             "Users", "a backup or mirror must not spread secrets; SecuredRecoveryIT shows that a recovery keeps them",
-            "Producers", "producers open again in another cluster; PartitionRecoveryIT has those that continue",
-            "ProducerTable", "as Producers");
+            "Producers", "producers open again in another cluster; PartitionRecoveryIT has those that continue");
 
     @Test
     void shouldHaveAPartOrAReasonForEachStoredComponent() throws ReflectiveOperationException {

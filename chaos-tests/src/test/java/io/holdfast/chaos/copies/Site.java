@@ -44,7 +44,8 @@ final class Site implements AutoCloseable {
 
     Site(int nodes) throws IOException {
         cluster = EmbeddedCluster.startWith(
-                nodes, List.of(RunningCluster.MQTT, RunningCluster.KAFKA, RunningCluster.ROCKETMQ));
+                nodes,
+                List.of(RunningCluster.MQTT, RunningCluster.KAFKA, RunningCluster.ROCKETMQ, RunningCluster.PULSAR));
         client = HoldfastClient.connect(
                 ClientSettings.builder(address()).requestTimeout(PATIENCE).build());
         await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);

@@ -5,6 +5,7 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import com.google.common.collect.Lists;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.Topic;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
@@ -37,7 +38,7 @@ final class TransactionPart implements Part {
             end(commits);
             return;
         }
-        List<Topic> topics = Stream.generate(() -> step.topic(topic -> topic.config().stream() == null))
+        List<Topic> topics = Stream.generate(() -> step.topic(TransactionPart::hasRoom))
                 .limit(3)
                 .toList();
         step.say("begin a transaction in", Lists.transform(topics, Topic::name));
@@ -49,6 +50,12 @@ final class TransactionPart implements Part {
         for (int i = 0; i < topics.size(); i++) {
             open.send(step.record(topics.get(i), i)).join();
         }
+    }
+
+    /** The Java client would wait until a full stream has room. */
+    private static boolean hasRoom(Topic topic) {
+        StreamConfig stream = topic.config().stream();
+        return stream == null || !stream.rejectWhenFull();
     }
 
     private void end(boolean commits) {
