@@ -3,6 +3,7 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.backup.DisturbedRestore;
@@ -10,6 +11,8 @@ import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Message;
+import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -26,6 +29,7 @@ import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
+import io.holdfast.internal.v1.RelayCut;
 import io.holdfast.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,6 +123,115 @@ class ChosenRestoreTest {
         assertThat(client.consumerGroups().describe("readers").partitions())
                 .map(one -> one.partition().topic() + " " + one.committed())
                 .containsExactlyInAnyOrder("deleted 2", "alive 3");
+    }
+
+    @Test
+    void shouldRelayWhatWaitedAtATimeOnlyToTheQueueThatLacksIt() {
+        bindQueues();
+        backup("create");
+        fillNarrowQueue();
+
+        assertRelaysAtThisTime();
+    }
+
+    @Test
+    void shouldRelayWhatWaitedInBothBackups() {
+        bindQueues();
+        fillNarrowQueue();
+        backup("create");
+
+        assertRelaysAtThisTime();
+    }
+
+    @Test
+    void shouldRelayWhatWaitedBeforeTheFirstBackup() {
+        bindQueues();
+        fillNarrowQueue();
+
+        assertRelaysAtThisTime();
+    }
+
+    private void assertRelaysAtThisTime() {
+        tick("c");
+        Instant at = moment();
+        tick("too late");
+        backup("create");
+        clearRelay();
+
+        assertThat(backup("restore", "--at=" + at, "--plan").err()).contains("bound queues can lack");
+        backup("restore", "--at=" + at);
+
+        assertQueuesGet("a", "b", "c", "new");
+    }
+
+    @Test
+    void shouldRelayWhatWaitedInAChosenTopicOrSayThatItIsLeftOut() {
+        bindQueues();
+        fillNarrowQueue();
+        backup("create");
+        clearRelay();
+
+        backup("restore", "--topic=ticks", "--topic=narrow", "--topic=wide");
+        String renamed = backup("restore", "--topic=ticks=copy").err();
+
+        assertQueuesGet("a", "b", "new");
+        assertThat(List.of(
+                        renamed,
+                        backup("restore", "--topic=narrow=other", "--plan").err()))
+                .allMatch(notes -> notes.contains("from offset 1. No queue gets them without --topic ticks"));
+    }
+
+    private static void bindQueues() {
+        client.topics().create("ticks", TopicConfig.builder().subjects("tick.>").build());
+        client.exchanges().declare(QueueDeclaration.of("wide"));
+        client.exchanges()
+                .declare(QueueDeclaration.of("narrow")
+                        .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
+        List.of("wide", "narrow")
+                .forEach(name -> client.exchanges().bind(Binding.toQueue("amq.topic", name, "tick.#")));
+    }
+
+    private static void fillNarrowQueue() {
+        client.subjects().publish(Message.of("tick.a", "a")).join();
+        tick("b");
+    }
+
+    /** Returns when the partition has stored that only the narrow queue lacks the record. */
+    private static void tick(String value) {
+        send(record("ticks", value).withSubject("tick.a"));
+        while (!hasRelayPassed(client.mirrors().describe("ticks").partitions().get(0))) {
+            LockSupport.parkNanos(20_000_000);
+        }
+    }
+
+    private static boolean hasRelayPassed(MirroredTopic.Partition partition) {
+        RelayCut cut = assertDoesNotThrow(() -> RelayCut.parseFrom(partition.relayState()));
+        return !cut.hasRow() || cut.getRow().getProgress().getPassedOffset() == partition.end();
+    }
+
+    /** A deleted topic would relay its records to the restored queues. */
+    private void clearRelay() {
+        List.of("wide", "narrow").forEach(name -> client.exchanges().deleteQueue("/", name, false, false));
+        while (!client.mirrors()
+                .describe("ticks")
+                .partitions()
+                .get(0)
+                .unrelayed()
+                .isEmpty()) {
+            LockSupport.parkNanos(20_000_000);
+        }
+        clear();
+    }
+
+    private static void assertQueuesGet(String... values) {
+        tick("new");
+        assertThat(values("wide")).containsExactly(values);
+        QueueLeases leases = client.queueLeases("narrow", "declared", "worker");
+        for (String value : values) {
+            assertThat(leases.poll(1, Duration.ofSeconds(30), Duration.ofHours(1)))
+                    .map(one -> new String(one.record().value(), UTF_8))
+                    .containsExactly(value);
+        }
     }
 
     private static void seek(String topic, long offset) {

@@ -118,6 +118,10 @@ class PartialViewTest {
                                 .withDeliverAt(Instant.now().plusSeconds(3600)))
                         .join();
             }
+            StoredRelay relay = new StoredRelay(admin);
+            relay.writeFirst();
+            relay.writeSecond();
+            admin.topics().update("ticks", config -> config.subjects("tick.a"));
             admin.schemas().register("own-value", StoredSchemas.avro("a"));
             run("admin", 0, "backup", "create", place);
             MirroredTopic source = admin.mirrors().describe("own");
@@ -134,6 +138,7 @@ class PartialViewTest {
             run("admin", 0, "user", "create", ROBOT);
             for (String action : List.of("create", "alter", "publish", "consume")) {
                 run("admin", 0, "permission", "grant", ROBOT, action, "own");
+                run("admin", 0, "permission", "grant", ROBOT, action, "ticks");
             }
             run("admin", 0, "permission", "grant", ROBOT, "create", "--group", "workers");
             run("admin", 0, "permission", "grant", ROBOT, "alter", "--group", "workers");
@@ -156,6 +161,16 @@ class PartialViewTest {
             assertThat(restored.queueGroups()).hasSize(1);
             assertThatThrownBy(() -> robot.mirrors().demote(restored.status()))
                     .hasMessageContaining("may not alter the cluster");
+
+            relay.assertAllArrive();
+            admin.exchanges().deleteQueue("/", "narrow", false, false);
+            admin.topics().delete("ticks");
+            run("admin", 0, "backup", "restore", place, "--topic=narrow");
+            run("admin", 0, "permission", "grant", ROBOT, "create", "--subject", "tick.a");
+            assertThat(run(ROBOT, 0, "backup", "restore", place, "--topic=ticks")
+                            .err())
+                    .contains("get the waiting records of ticks/0", "former subjects of ticks");
+            relay.assertAllArrive();
         }
     }
 

@@ -121,6 +121,18 @@ record CutPart(
         return deletedGroups.contains(new GroupOfTopic(group.topic(), group.name()));
     }
 
+    /** Without ranges if no record waits there. */
+    Unrelayed unrelayedIn(String topic, int partition) {
+        return unrelayed.stream()
+                .filter(one -> one.topic().equals(topic) && one.partition() == partition)
+                .findFirst()
+                .orElse(new Unrelayed(topic, partition, List.of(), new byte[0]));
+    }
+
+    CutPart with(List<Unrelayed> waiting, Map<String, Map<String, Long>> former) {
+        return new CutPart(time, queues, waiting, interest, deletedGroups, deletedTopics, former, numbers);
+    }
+
     CutPart onlyOf(Set<String> topics) {
         return new CutPart(
                 time,

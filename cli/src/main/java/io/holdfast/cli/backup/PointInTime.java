@@ -96,6 +96,12 @@ final class PointInTime {
                             + " producers that were open at that time. For an older client of Kafka,"
                             + " these are all its transactions since the backup before. To restore their records too, add --split-transactions");
         }
+        if (ChosenDeclarations.bindsSubjects(earlier) || ChosenDeclarations.bindsSubjects(later)) {
+            Output.error(
+                    "bound queues can lack records that waited for them at that time, and reached them before the backup of "
+                            + later.time()
+                            + ": no backup tells which these are. Read them from the topics of their subjects, or restore that backup");
+        }
         Snapshot state = state();
         Predicate<Frame> isLeftOut = frame -> !splitsTransactions && spanning.includes(frame);
         return RestoreChoice.of(
@@ -127,7 +133,7 @@ final class PointInTime {
                 first.lacks());
     }
 
-    private Snapshot state() {
+    private Snapshot state() throws IOException {
         List<QueueGroupPart> groups = new ArrayList<>();
         earlier.queueGroups().stream()
                 .filter(group -> kept.containsKey(group.topic()))
@@ -141,10 +147,12 @@ final class PointInTime {
         Map<String, byte[]> projects = new LinkedHashMap<>(projects(earlier, kept));
         projects.putAll(projects(later, added));
         List<GroupSnapshotPart> snapshots = earlier.groupSnapshots();
+        List<TopicPart> topics = Stream.concat(
+                        kept.values().stream().map(this::withoutMovedSubjects), added.values().stream())
+                .toList();
         return new Snapshot(
                 earlier.time(),
-                Stream.concat(kept.values().stream().map(this::withoutMovedSubjects), added.values().stream())
-                        .toList(),
+                topics,
                 groups,
                 earlier.consumerGroups().stream().map(this::onKeptTopics).toList(),
                 snapshots == null
@@ -159,7 +167,7 @@ final class PointInTime {
                 earlier.retained(),
                 earlier.gaps(),
                 earlier.partial() || later.partial(),
-                CutPart.in(earlier).onlyOf(kept.keySet()),
+                RelayAtTime.add(CutPart.in(earlier).onlyOf(kept.keySet()), later, topics),
                 null,
                 later.lacks() == null ? earlier.lacks() : later.lacks());
     }

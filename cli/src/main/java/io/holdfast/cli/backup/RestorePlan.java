@@ -239,8 +239,12 @@ final class RestorePlan {
         notes.add("left out: " + Part.NEVER_COPIED);
         if (!choice.isWhole()) {
             notes.add("left out with --topic: "
-                    + Part.text(List.of(Part.FORMER_SUBJECTS, Part.RETAINED, Part.SESSIONS, Part.UNRELAYED))
+                    + Part.text(List.of(Part.RETAINED, Part.SESSIONS))
                     + ". A topic with a new name has no " + Part.SNAPSHOTS);
+            notes.add(
+                    "left out with --topic: the " + Part.UNRELAYED
+                            + ", unless their topic is restored under its own name, and the cluster then has the queue and its bindings");
+            noteUnrelayed();
         }
         for (ConsumerGroupPart group : choice.groups().consumerGroups()) {
             if (group.name().isEmpty()) {
@@ -251,6 +255,22 @@ final class RestorePlan {
                     .distinct()
                     .filter(topic -> choice.positions() != null && choice.isRenamed(topic))
                     .forEach(topic -> notes.add(leftOut(group, topic, "the topic has a new name")));
+        }
+    }
+
+    /** The records of a topic that is not chosen matter only if a queue is. */
+    private void noteUnrelayed() {
+        boolean hasQueues = choice.groups().queueGroups().stream()
+                .anyMatch(group -> group.queue() != null && topics.containsKey(group.topic()));
+        for (CutPart.Unrelayed one : CutPart.in(choice.records()).unrelayed()) {
+            boolean isChosen = topics.containsKey(one.topic());
+            if (isChosen || hasQueues) {
+                notes.add(one.topic() + "/" + one.partition() + " has " + Part.UNRELAYED + ", from offset "
+                        + one.ranges().get(0)
+                        + (isChosen && !choice.isRenamed(one.topic())
+                                ? ". They also go to the queues that the cluster already has"
+                                : ". No queue gets them without --topic " + one.topic()));
+            }
         }
     }
 

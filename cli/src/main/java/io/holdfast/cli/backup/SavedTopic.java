@@ -48,7 +48,7 @@ record SavedTopic(TopicPart part, RestoreChoice choice, TopicConfig config) {
      * @param groups some of its queue groups
      */
     MirroredTopic described(String cluster, List<BackupCut.Queue> groups) {
-        CutPart cut = CutPart.in(choice.isWhole() ? choice.positions() : null);
+        CutPart cut = CutPart.in(isRenamed() ? null : choice.records());
         Topic topic = new Topic(name(), part.topicId(), config, holdsDeadLetters(), 0);
         return new MirroredTopic(
                 new MirrorStatus(topic, MirrorStatus.Role.NONE, 0, "", 0, List.of(), null),
@@ -101,10 +101,7 @@ record SavedTopic(TopicPart part, RestoreChoice choice, TopicConfig config) {
 
     private MirroredTopic.Partition partition(int number, CutPart cut) {
         Range range = part.partitions().get(number);
-        CutPart.Unrelayed unrelayed = cut.unrelayed().stream()
-                .filter(one -> one.topic().equals(part.name()) && one.partition() == number)
-                .findFirst()
-                .orElse(new CutPart.Unrelayed(part.name(), number, List.of(), new byte[0]));
+        CutPart.Unrelayed unrelayed = cut.unrelayedIn(part.name(), number);
         return new MirroredTopic.Partition(
                 "",
                 range.start(),

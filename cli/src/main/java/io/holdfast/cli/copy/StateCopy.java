@@ -1,8 +1,11 @@
 package io.holdfast.cli.copy;
 
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.StreamBackups;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +125,12 @@ public final class StateCopy {
     private void copyFormerSubjects(CopiedTopic topic) {
         Map<String, Long> former = topic.from().formerSubjects();
         if (!topic.to().formerSubjects().keySet().containsAll(former.keySet())) {
-            client.backups().cuts().restoreFormerSubjects(topic.name(), former);
+            try {
+                client.backups().cuts().restoreFormerSubjects(topic.name(), former);
+            } catch (HoldfastException e) {
+                goOnWithoutPermission(
+                        e, "bound queues can lack the records of the " + Part.FORMER_SUBJECTS + " of " + topic.name());
+            }
         }
     }
 
@@ -158,17 +166,36 @@ public final class StateCopy {
                         topic.name(), "the " + Part.UNRELAYED + " in topic " + topic.name(), "they wait for the rest");
                 return;
             }
-            byte[] state = partitions.get(p).relayState();
-            if (state.length > 0
-                    && client.cluster().describe().featureLevel()
-                            < FeatureLevel.FOURTH) { // older nodes would ignore it
-                failures.add(
-                        topic.name(),
-                        "the " + Part.UNRELAYED + " in topic " + topic.name(),
-                        "they need feature level " + FeatureLevel.FOURTH + ": run holdfast cluster upgrade");
-                return;
+            TopicPartition partition = topic.to().status().partition(p);
+            try {
+                copyRelayState(partition, partitions.get(p));
+            } catch (HoldfastException e) {
+                goOnWithoutPermission(
+                        e,
+                        "all queues that are bound now get the waiting records of " + topic.name() + "/" + p
+                                + ", even if they have them. Removed bindings get none");
+                client.backups().cuts().restoreUnrelayed(partition, ranges);
             }
-            client.backups().cuts().restoreUnrelayed(topic.to().status().partition(p), ranges, state);
         }
+    }
+
+    private void copyRelayState(TopicPartition to, MirroredTopic.Partition from) {
+        if (from.relayState().length > 0
+                && client.cluster().describe().featureLevel() < FeatureLevel.FOURTH) { // older nodes would ignore it
+            failures.add(
+                    to.topic(),
+                    "the " + Part.UNRELAYED + " in topic " + to.topic(),
+                    "they need feature level " + FeatureLevel.FOURTH + ": run holdfast cluster upgrade");
+        } else {
+            client.backups().cuts().restoreUnrelayed(to, from.unrelayed(), from.relayState());
+        }
+    }
+
+    /** The restore of single topics needs permissions only on them and on the subjects that they list. Any other copy fails. */
+    private void goOnWithoutPermission(HoldfastException refusal, String consequence) {
+        if (refusal.reason() != ErrorReason.PERMISSION_DENIED || scope != Scope.TOPICS || original.isLive()) {
+            throw refusal;
+        }
+        notes.accept(consequence + ": " + refusal.getMessage());
     }
 }

@@ -13,9 +13,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongBinaryOperator;
 
 /** Takes the {@link RelayTable} of a partition to another cluster, which has other ids and versions, and none of the removed routes. */
-final class RelayCuts {
+public final class RelayCuts {
     /** An entry has room for 64 KiB in addition to its batches. The terms of a range can have a topic's name. */
     private static final int RANGES_PER_PART = 200;
 
@@ -64,6 +65,49 @@ final class RelayCuts {
         return cut.build();
     }
 
+    /** The records of a cut, and those before {@code end} that only a later cut of the partition has. */
+    public static RelayCut join(RelayCut earlier, RelayCut later, long end) {
+        List<RelayRange> older = RelayRange.of(earlier.getRow());
+        long olderEnd = older.isEmpty() ? 0 : older.get(older.size() - 1).until();
+        List<RelayRange> newer = RelayRange.of(later.getRow()).stream()
+                .map(range -> range.within(olderEnd, end))
+                .filter(range -> range.from() < range.until())
+                .toList();
+        if (newer.isEmpty()) {
+            return earlier;
+        }
+        List<RelayRange> ranges = new ArrayList<>();
+        for (RelayRange range : older) {
+            RelayTerms.Builder terms = range.terms().toBuilder();
+            terms.setRestoredRoutes(terms.getRestoredRoutes() + later.getRow().getRestoredRoutesCount());
+            ranges.add(new RelayRange(range.from(), range.until(), terms.build()));
+        }
+        ranges.addAll(newer);
+        RelayCut.Builder cut = RelayCut.newBuilder()
+                .setRow(RelayRange.toRow(ranges)
+                        .addAllRestoredRoutes(later.getRow().getRestoredRoutesList())
+                        .addAllRestoredRoutes(earlier.getRow().getRestoredRoutesList()))
+                .putAllQueueTopics(later.getQueueTopicsMap())
+                .putAllQueueTopics(earlier.getQueueTopicsMap());
+
+        // A queue has one cursor. So if it lacks older records, it gets all newer ones.
+        LongBinaryOperator cursor =
+                (first, second) -> first < olderEnd ? first : Math.min(end, Math.max(first, second));
+        RelayProgress before = earlier.getRow().getProgress();
+        RelayProgress after = later.getRow().getProgress();
+        RelayProgress.Builder progress = cut.getRowBuilder()
+                .getProgressBuilder()
+                .setPassedOffset(cursor.applyAsLong(before.getPassedOffset(), after.getPassedOffset()));
+        for (long queue : cut.getQueueTopicsMap().keySet()) {
+            progress.putLagging(
+                    queue,
+                    cursor.applyAsLong(
+                            before.getLaggingOrDefault(queue, before.getPassedOffset()),
+                            after.getLaggingOrDefault(queue, after.getPassedOffset())));
+        }
+        return cut.build();
+    }
+
     /** The commands that restore a cut, in order. The ranges come last, so a new leader finds none without its routes. */
     static List<RelayedCommand> commands(RelayCut cut, MetadataImage image) {
         RelayRow row = cut.getRow();
@@ -96,7 +140,8 @@ final class RelayCuts {
         cut.getRow().getProgress().getLaggingMap().forEach((topicId, offset) -> {
             TopicRow queue = image.topic(cut.getQueueTopicsOrDefault(topicId, ""));
             if (queue != null) {
-                progress.putLagging(queue.getTopicId(), offset);
+                long id = queue.getTopicId(); // joined cuts can have two queues of one name
+                progress.putLagging(id, Math.min(offset, progress.getLaggingOrDefault(id, offset)));
             }
         });
         return progress.build();
