@@ -259,9 +259,11 @@ public final class ReplicaStream implements ReplicaComponent {
 
     /** The command that takes some removed records before an offset out of the log; null if there are none. */
     public StreamCommand.@Nullable Builder planRelease(long until) {
+        long trimmable = Math.min(until, replica.stableOffset()); // no trim passes an open transaction
         StreamCommand.Builder release = ask(table -> StreamCommand.newBuilder()
                 .addAllReleased(Compactions.command(table.unreleased(until)).getRemovedList())
-                .setReleasedBefore(table.isStream() ? Math.min(until, table.firstOffset(replica.highWatermark())) : 0));
+                .setReleasedBefore(
+                        table.isStream() ? Math.min(trimmable, table.firstOffset(replica.highWatermark())) : 0));
         return release.getReleasedCount() > 0
                         || release.getReleasedBefore() > replica.log().startOffset()
                 ? release

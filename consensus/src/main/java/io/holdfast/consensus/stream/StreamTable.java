@@ -120,9 +120,11 @@ public final class StreamTable implements ReplicatedTable {
         if (rollup.equals(IncomingRecord.ROLLUP_ALL)) {
             index.raiseFloor(offset);
         } else if (rollup.equals(IncomingRecord.ROLLUP_SUBJECT)) {
-            for (long older = uncommitted.nextCommitted(subject, 0);
+            // Only the offsets decide, because a copy cannot know when a record was committed.
+            for (long older = index.subjects.next(subject, 0);
                     older < offset;
-                    older = uncommitted.nextCommitted(subject, older)) {
+                    older = index.subjects.next(subject, older)) {
+                uncommitted.remove(older);
                 remove(older);
             }
         }
@@ -144,8 +146,11 @@ public final class StreamTable implements ReplicatedTable {
         }
         search.ending(records.get(0).getOffset());
         for (UncommittedRecord record : records) {
-            uncommitted.remove(record.getOffset());
-            if (end.getCommit()) {
+            if (!uncommitted.remove(record.getOffset())) { // a later rollup has replaced it
+                if (end.getCommit() && record.getRollup().equals(IncomingRecord.ROLLUP_ALL)) {
+                    index.raiseFloor(record.getOffset());
+                }
+            } else if (end.getCommit()) {
                 displace(record.getOffset(), search.subjectAt(record.getOffset()), record.getRollup());
             } else {
                 remove(record.getOffset());
@@ -236,7 +241,7 @@ public final class StreamTable implements ReplicatedTable {
     }
 
     public int uncommittedCount() {
-        return uncommitted.size();
+        return uncommitted.listed();
     }
 
     boolean wouldChangeTo(StreamRules next) {

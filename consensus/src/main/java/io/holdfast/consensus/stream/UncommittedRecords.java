@@ -18,7 +18,8 @@ import java.util.Set;
 
 /**
  * The records of a stream that belong to open transactions. They are in the index, so they take room and count for conditions. But until
- * their transaction ends, nobody reads or removes them, and they displace no other record. Replicated state; not thread-safe.
+ * their transaction ends, nobody reads them, and they displace no other record. Only a later rollup of their subject removes them.
+ * Replicated state; not thread-safe.
  */
 final class UncommittedRecords {
     private static final int RECORD_HEAP_BYTES = 200;
@@ -28,6 +29,7 @@ final class UncommittedRecords {
     private final RangeSet<Long> offsets = TreeRangeSet.create();
     private final Multiset<Subject> subjects = HashMultiset.create();
     private long bytes;
+    private int listed;
 
     UncommittedRecords(StreamIndex index, List<UncommittedRecordsRow> stored) throws IOException {
         this.index = index;
@@ -38,7 +40,7 @@ final class UncommittedRecords {
         }
     }
 
-    /** @param offset of a record in the index */
+    /** @param offset of a record in the index, unless a rollup has removed it */
     void add(TransactionKey transaction, long offset, String rollup) throws IOException {
         byTransaction
                 .computeIfAbsent(
@@ -47,6 +49,10 @@ final class UncommittedRecords {
                                 .setProducerId(key.producerId())
                                 .setNumber(key.number()))
                 .addRecords(UncommittedRecord.newBuilder().setOffset(offset).setRollup(rollup));
+        listed++;
+        if (!index.present.has(offset)) {
+            return;
+        }
         offsets.add(Range.closedOpen(offset, offset + 1));
         subjects.add(index.at(offset).subject());
         bytes += index.at(offset).bytes();
@@ -55,13 +61,20 @@ final class UncommittedRecords {
     /** Returns the records of a transaction in order. The caller passes each to {@link #remove}. */
     List<UncommittedRecord> end(TransactionKey transaction) {
         UncommittedRecordsRow.Builder row = byTransaction.remove(transaction);
-        return row == null ? List.of() : row.getRecordsList();
+        List<UncommittedRecord> records = row == null ? List.of() : row.getRecordsList();
+        listed -= records.size();
+        return records;
     }
 
-    void remove(long offset) throws IOException {
+    /** Returns whether the offset had an uncommitted record. */
+    boolean remove(long offset) throws IOException {
+        if (!has(offset)) {
+            return false;
+        }
         offsets.remove(Range.closedOpen(offset, offset + 1));
         subjects.remove(index.at(offset).subject());
         bytes -= index.at(offset).bytes();
+        return true;
     }
 
     boolean has(long offset) {
@@ -97,6 +110,11 @@ final class UncommittedRecords {
         return subjects.size();
     }
 
+    /** With the removed records, which their transaction lists until it ends. */
+    int listed() {
+        return listed;
+    }
+
     int count(Subject subject) {
         return subjects.count(subject);
     }
@@ -115,7 +133,7 @@ final class UncommittedRecords {
     }
 
     long heapBytes() {
-        return (long) size() * RECORD_HEAP_BYTES;
+        return (long) listed * RECORD_HEAP_BYTES;
     }
 
     List<UncommittedRecordsRow> rows() {

@@ -112,6 +112,8 @@ class UncommittedRecordsTest {
     private void show(Sent sent, int perSubject) {
         if (sent.isRollup) {
             model.headMap(sent.offset).values().removeIf(sent.subject::equals);
+            open.values()
+                    .forEach(all -> all.removeIf(one -> one.offset < sent.offset && one.subject.equals(sent.subject)));
         }
         model.put(sent.offset, sent.subject);
         if (perSubject > 0 && Collections.frequency(model.values(), sent.subject) > perSubject) {
@@ -125,7 +127,8 @@ class UncommittedRecordsTest {
         assertThat(LongStream.of(search.committed(all.offsets()))).isEqualTo(List.copyOf(model.keySet()));
         assertThat(search.untilUncommitted(all).next())
                 .isEqualTo(open.values().stream()
-                        .mapToLong(sent -> sent.get(0).offset)
+                        .flatMap(List::stream)
+                        .mapToLong(Sent::offset)
                         .min()
                         .orElse(end));
         assertThat(table.describe(end).getRecords()).isEqualTo(model.size());
