@@ -20,12 +20,16 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.QueueLeases;
 import io.holdfast.client.SettledRetention;
+import io.holdfast.client.Settlement;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.node.Node;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.RecordHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
@@ -304,6 +308,26 @@ class PromotedStateTest {
     }
 
     @Test
+    void shouldSaveTheScheduledRecordsThatAForcedPromotionHasMissed(@TempDir Path folder) throws Exception {
+        main.run("topic create ticks --subjects tick.>");
+        main.schedule("tick.copied", LATER);
+        standby.mirror(
+                main,
+                "ticks",
+                () -> standby.end("ticks") == 0 && !standby.scheduled().isEmpty());
+        main.schedule("tick.missed", LATER);
+        main.schedule("tick.last", LATER.plusSeconds(1));
+        standby.run("mirror promote ticks --force");
+        standby.schedule("tick.new", LATER); // with the time and number of a missed one
+        Path saved = folder.resolve("diverged.json");
+
+        main.run("mirror demote ticks --save " + saved + " --from " + standby.node.address());
+
+        standby.run("produce ticks --input json " + saved);
+        assertThat(standby.scheduled()).containsExactly("tick.copied", "tick.new", "tick.missed", "tick.last");
+    }
+
+    @Test
     void shouldHaveEachPreparedRecordOnceAfterAForcedPromotionAndTheWayBack(@TempDir Path folder) throws Exception {
         main.client.topics().create("orders", 1, 1);
         PreparedOrders there = new PreparedOrders(main.client, "orders");
@@ -375,6 +399,34 @@ class PromotedStateTest {
         assertThat(standby.prices()).containsExactly("kept", "committed");
     }
 
+    @Test
+    void shouldRollUpAnUncommittedRecordOnBothSides() throws Exception {
+        main.client
+                .topics()
+                .create(
+                        "prices",
+                        TopicConfig.builder().subjects("prices.>").stream(
+                                        StreamConfig.builder().allowRollup(true).build())
+                                .build());
+        try (Producer plain = main.client.newProducer();
+                Producer one = transactional("one")) {
+            Transaction open = one.beginTransaction();
+            open.send(price("rice", "other")).join();
+            open.send(price("tea", "earlier")).join();
+            List<RecordHeader> rollup = List.of(new RecordHeader(HeaderNames.ROLLUP, "subject".getBytes(UTF_8)));
+            plain.send(new ProducerRecord("prices", null, null, "rollup".getBytes(UTF_8), rollup, 1)
+                            .withSubject("prices.tea"))
+                    .join();
+            open.send(price("tea", "later")).join();
+            open.commit();
+        }
+        standby.mirror(main, "prices", () -> standby.end("prices") == 4);
+
+        assertThat(List.of(main, standby))
+                .map(site -> site.client.streams().describe("prices").records())
+                .containsExactly(3L, 3L);
+    }
+
     private Producer transactional(String id) {
         return main.client.newTransactionalProducer(
                 new TransactionSettings(id, Duration.ofMinutes(10)), ProducerSettings.DEFAULT);
@@ -404,6 +456,48 @@ class PromotedStateTest {
                         .queueLeases("work", "declared", "worker")
                         .poll(1, Duration.ofSeconds(30), Duration.ofMinutes(1)))
                 .hasSize(1);
+    }
+
+    @Test
+    void shouldWaitForTheDeadLettersOfADeletedQueue() throws Exception {
+        ExchangeAdmin exchanges = main.client.exchanges();
+        exchanges.declare(
+                QueueDeclaration.of("work").withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
+        exchanges.declare(QueueDeclaration.of("gone")
+                .withArguments(Map.of(
+                        "x-dead-letter-exchange",
+                        "",
+                        "x-dead-letter-routing-key",
+                        "work",
+                        "x-queue-type",
+                        "quorum",
+                        "x-overflow",
+                        "reject-publish",
+                        "x-dead-letter-strategy",
+                        "at-least-once")));
+        for (String queue : List.of("work", "gone")) {
+            exchanges.publish(new ExchangeMessage("/", "", queue, queue.getBytes(UTF_8), Map.of(), Map.of()));
+        }
+        QueueLeases leases = main.client.queueLeases("gone", "declared", "worker");
+        leases.settle(leases.poll(1, Duration.ofSeconds(30), null).get(0), Settlement.Outcome.REJECT, null, "");
+        exchanges.deleteQueue("/", "gone", false, false);
+        standby.mirror(main, "*", () -> standby.end("work") == 1);
+        String promote = "mirror promote * --quiet-time 1ms --timeout 1s --from " + main.node.address() + " -a "
+                + standby.node.address();
+
+        await(
+                () -> { // an attempt can time out at an earlier obstacle
+                    CommandRun attempt = CommandRun.of(promote.split(" "));
+                    assertThat(main.client.mirrors().list()).noneMatch(MirrorStatus::isReadOnly);
+                    return attempt.err().contains("not promoted: the deleted queue gone has dead letters");
+                });
+
+        QueueLeases work = main.client.queueLeases("work", "declared", "worker");
+        work.settle(work.poll(1, Duration.ofSeconds(30), null).get(0), Settlement.Outcome.ACCEPT, null, "");
+        standby.takeOver(main, "*");
+        assertThat(standby.run("consume work --queue declared").out())
+                .asString(UTF_8)
+                .isEqualTo("gone\n");
     }
 
     @Test

@@ -65,7 +65,7 @@ public final class ScheduleCopy {
         return topic.partitions().stream().anyMatch(one -> one.scheduled() > 0);
     }
 
-    private static boolean isSame(ScheduledRecord one, ScheduledRecord other) {
+    public static boolean isSame(ScheduledRecord one, ScheduledRecord other) {
         return Fingerprint.contentOf(stored(one)).equals(Fingerprint.contentOf(stored(other)));
     }
 

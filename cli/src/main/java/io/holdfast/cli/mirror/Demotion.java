@@ -48,7 +48,8 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
         if (isPlan) {
             topics.forEach(both -> Output.line("would save up to "
                     + IntStream.range(0, both.to().partitions().size())
-                            .mapToLong(p -> both.to().partitions().get(p).offsetsFrom(both.divergesAt(p)))
+                            .mapToLong(p -> both.to().partitions().get(p).offsetsFrom(both.divergesAt(p))
+                                    + both.to().partitions().get(p).scheduled())
                             .sum()
                     + " records of topic " + both.to().name() + ", which the source lacks"));
             return;

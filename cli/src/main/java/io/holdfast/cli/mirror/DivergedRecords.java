@@ -8,6 +8,7 @@ import io.holdfast.cli.RecordText;
 import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.copy.PreparedCommits;
 import io.holdfast.cli.copy.PreparedIdentity;
+import io.holdfast.cli.copy.ScheduleCopy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.PreparedRecord;
@@ -15,7 +16,9 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.ScheduledRecord;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.Iterator;
 import java.util.List;
@@ -23,8 +26,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** The records of a demoted topic that its successor lacks: those after the forced promotion, and prepared ones. */
+/** The records of a demoted topic that its successor lacks: those after the forced promotion, and scheduled and prepared ones. */
 record DivergedRecords(HoldfastClient client, HoldfastClient successor, Lineage both) {
+    private static final List<String> FIELDS_OF_LOG = List.of("offset", "append_time");
 
     private interface Visitor {
         /** @param preparedBy empty if the record is in the log */
@@ -45,13 +49,42 @@ record DivergedRecords(HoldfastClient client, HoldfastClient successor, Lineage 
             if (identity(record).filter(known.get(record.partition())::contains).isEmpty()) {
                 ObjectNode line = RecordText.json(record);
                 if (!preparedBy.isEmpty()) {
-                    line.put("prepared_by", preparedBy).remove(List.of("offset", "append_time"));
+                    line.put("prepared_by", preparedBy).remove(FIELDS_OF_LOG);
                 }
                 out.write(line + "\n");
                 count.incrementAndGet();
             }
         });
+        return count.get() + saveScheduled(out);
+    }
+
+    /** Their due time is a header. The two sides can have used one id for different records. */
+    private long saveScheduled(Writer out) throws IOException {
+        AtomicLong count = new AtomicLong();
+        try {
+            Pages.match(
+                    Pages.scheduled(client, both.to().status().topic()).filter(one -> !one.isPrepared()),
+                    Pages.scheduled(successor, both.from().status().topic()),
+                    ScheduleCopy.ORDER,
+                    (here, there) -> {
+                        if (here != null && (there == null || !ScheduleCopy.isSame(here, there))) {
+                            write(here, out);
+                            count.incrementAndGet();
+                        }
+                    });
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         return count.get();
+    }
+
+    private static void write(ScheduledRecord scheduled, Writer out) {
+        try {
+            out.write(RecordText.json(waiting(scheduled.record(), scheduled.partition()))
+                            .remove(FIELDS_OF_LOG) + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
     }
 
     /** By partition. Each side can have a prepared record as undecided or as committed. */
@@ -92,19 +125,12 @@ record DivergedRecords(HoldfastClient client, HoldfastClient successor, Lineage 
                 Pages.prepared(client, both.to().status().topic()).iterator();
         while (undecided.hasNext()) {
             PreparedRecord prepared = undecided.next();
-            ProducerRecord one = prepared.record();
-            visitor.visit(
-                    new ReceivedRecord(
-                            one.topic(),
-                            0,
-                            PreparedCommits.partition(prepared),
-                            0,
-                            one.timestampMs(),
-                            0,
-                            one.key(),
-                            one.value(),
-                            one.headers()),
-                    prepared.group());
+            visitor.visit(waiting(prepared.record(), PreparedCommits.partition(prepared)), prepared.group());
         }
+    }
+
+    private static ReceivedRecord waiting(ProducerRecord one, int partition) {
+        return new ReceivedRecord(
+                one.topic(), 0, partition, 0, one.timestampMs(), 0, one.key(), one.value(), one.headers());
     }
 }

@@ -70,7 +70,7 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
         }
         if (!to.status().isReadOnly()) {
             return isSuccessor()
-                    ? "run holdfast mirror demote on the target: its topic still takes records"
+                    ? "run holdfast mirror demote --save on the target: its topic still takes records"
                     : "the target has a topic of its own with this name. Delete it, or leave it out with --except";
         }
         if (isFollowing()) {

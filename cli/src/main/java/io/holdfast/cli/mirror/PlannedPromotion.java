@@ -9,10 +9,12 @@ import io.holdfast.cli.TimeSpans;
 import io.holdfast.cli.copy.CopyFailures;
 import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.copy.Part;
+import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.consensus.metadata.Topics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -22,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Promotes mirrors without a loss. It copies by itself, and a second attempt continues an interrupted one. For one thread. */
 final class PlannedPromotion implements AutoCloseable {
@@ -142,10 +145,10 @@ final class PlannedPromotion implements AutoCloseable {
     }
 
     private String uncopyable() {
-        String homes = deletedHomes();
+        String deleted = deletedWithRecords();
         HoldfastClient other = source.client();
-        if (!homes.isEmpty() || other == null || state.hasLevelFour()) {
-            return homes;
+        if (!deleted.isEmpty() || other == null || state.hasLevelFour()) {
+            return deleted;
         }
         return followers().stream()
                 .filter(both -> Pages.prepared(other, both.from().status().topic())
@@ -157,17 +160,25 @@ final class PlannedPromotion implements AutoCloseable {
                 .orElse("");
     }
 
-    /** A mirror does not see deleted topics, so their records must reach their bound queues at the source. */
-    private String deletedHomes() {
+    /** A mirror does not see deleted topics and queues, so their records must reach their targets at the source. */
+    private String deletedWithRecords() {
         HoldfastClient other = source.client();
-        return other == null
-                ? ""
-                : other.cluster().health().deletedHomes().stream()
-                        .filter(home -> choice.includes(home.name()))
-                        .map(home -> "the deleted topic " + home.name()
-                                + " has records for bound queues at the source (see holdfast doctor there)")
-                        .findFirst()
-                        .orElse("");
+        if (other == null) {
+            return "";
+        }
+        HealthDescription health = other.cluster().health();
+        Stream<String> homes = health.deletedHomes().stream()
+                .filter(home -> choice.includes(home.name()))
+                .map(home -> "the deleted topic " + home.name() + " has records for bound queues");
+        // The source does not report the former name of a queue's deleted topic, so each of them counts.
+        Stream<String> queues = health.drainingGroups().stream()
+                .filter(group ->
+                        Topics.isDraining(group.topic()) || run.topics().containsKey(group.topic()))
+                .map(group -> "the deleted queue " + group.name() + " has dead letters that wait for their target");
+        return Stream.concat(homes, queues)
+                .map(text -> text + " at the source (see holdfast doctor there)")
+                .findFirst()
+                .orElse("");
     }
 
     private String members() throws IOException {
