@@ -7,6 +7,7 @@ export ADMIN_URL=http://127.0.0.1:8080 no_proxy='*' PYTHONDONTWRITEBYTECODE=1
 # A standalone server with one bookie. All settings that clients can notice have their defaults.
 start_original() {
   printf '%s\n' clusterName=standalone brokerServicePort=6650 webServicePort=8080 allowLoopback=true diskUsageThreshold=0.99 \
+    nettyMaxFrameSizeBytes=5253120 \
     managedLedgerDefaultEnsembleSize=1 managedLedgerDefaultWriteQuorum=1 managedLedgerDefaultAckQuorum=1 > "$work/standalone.conf"
   start_java server --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED \
     --add-opens=java.base/sun.net=ALL-UNNAMED --add-opens=java.management/sun.management=ALL-UNNAMED \
