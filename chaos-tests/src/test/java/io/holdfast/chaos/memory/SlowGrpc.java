@@ -9,6 +9,9 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.RunningCluster;
+import io.holdfast.v1.ConsumeOpen;
+import io.holdfast.v1.ConsumeRequest;
+import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.FollowRequest;
 import io.holdfast.v1.LogServiceGrpc;
@@ -51,7 +54,17 @@ final class SlowGrpc extends ProtocolClients {
                 .build();
         SubscribeRequest subscribe =
                 SubscribeRequest.newBuilder().addSubjects(topic).build();
+        ConsumeOpen.Builder consume = ConsumeOpen.newBuilder()
+                .setGroup(topic + "-" + group)
+                .addTopics(topic)
+                .setCreateWith(ConsumerGroupConfig.getDefaultInstance())
+                .setWindowRecords(10_000);
         return Map.of(
+                "consume",
+                Script.call(
+                        address,
+                        RecordServiceGrpc.getConsumeMethod(),
+                        ConsumeRequest.newBuilder().setOpen(consume).build()),
                 "read",
                 Script.call(address, LogServiceGrpc.getReadMethod(), read(0)),
                 "read stream",
