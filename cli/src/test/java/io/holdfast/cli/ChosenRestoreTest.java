@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.backup.DisturbedRestore;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
+import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Message;
@@ -480,6 +481,33 @@ class ChosenRestoreTest {
 
         assertThat(client.topics().get("t").config().retainFor()).isNull();
         assertThat(values("t")).hasSize(2);
+    }
+
+    @Test
+    void shouldRemoveOnlyTheSizeLimitThatTheCopyOfACompactedTopicExceeds() throws IOException {
+        Map.of("larger", 987_654_321L, "fitting", 1_000_000L).forEach((topic, bytes) -> {
+            client.topics()
+                    .create(
+                            topic,
+                            TopicConfig.builder()
+                                    .compaction(new Compaction(Duration.ofHours(1), null, null))
+                                    .retainBytes(bytes)
+                                    .build());
+            for (byte key : new byte[] {1, 2, 2, 2}) {
+                send(ProducerRecord.of(topic, new byte[] {key}, new byte[1]));
+            }
+        });
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "987654321", "100");
+
+        CommandRun restore = backup("restore");
+
+        assertThat(restore.out()).asString(UTF_8).contains("holdfast topic update larger --retain-bytes 100");
+        assertThat(restore.err()).doesNotContain("now delete");
+        assertThat(client.topics().get("larger").config().retainBytes()).isZero();
+        assertThat(client.topics().get("fitting").config().retainBytes()).isEqualTo(1_000_000);
+        assertThat(values("larger")).hasSize(4);
     }
 
     @Test

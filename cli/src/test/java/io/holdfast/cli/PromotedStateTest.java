@@ -437,6 +437,31 @@ class PromotedStateTest {
     }
 
     @Test
+    void shouldRemoveTheSizeLimitThatACompactedMirrorExceeds() throws Exception {
+        List<String> topics = List.of("planned", "forced");
+        for (String topic : topics) {
+            main.run("topic create " + topic + " --compact --protect-unsettled");
+            main.client
+                    .queueGroups()
+                    .create(topic, "holder", QueueGroupConfig.builder().build());
+            try (Producer producer = main.client.newProducer()) {
+                for (int i = 0; i < 4; i++) {
+                    producer.send(ProducerRecord.of(topic, new byte[1], new byte[1]))
+                            .join();
+                }
+            }
+            main.run("topic update " + topic + " --retain-bytes 100");
+        }
+        standby.mirror(main, "*", () -> standby.end("forced") == 4 && standby.end("planned") == 4);
+
+        standby.run("mirror promote forced --force");
+        standby.takeOver(main, "planned");
+
+        assertThat(topics)
+                .allMatch(topic -> standby.client.topics().get(topic).config().retainBytes() == 0);
+    }
+
+    @Test
     void shouldMoveADeadLetterWhoseTargetIsDemotedFirst() throws Exception {
         ExchangeAdmin exchanges = main.client.exchanges();
         exchanges.declare(QueueDeclaration.of("work"));

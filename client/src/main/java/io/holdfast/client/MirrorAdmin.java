@@ -40,6 +40,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -139,13 +140,22 @@ public final class MirrorAdmin {
 
     /** Gives the mirror of a stream other settings than its source has. Call it during a promotion, or a running mirror undoes it. */
     public void configureStream(MirroredTopic mirror, StreamConfig stream) {
+        configure(mirror, config -> config.setStream(StreamMessages.toProto(stream)));
+    }
+
+    /** Like {@link #configureStream}, for the {@code retainBytes} of any other topic. */
+    public void removeSizeLimit(MirroredTopic mirror) {
+        configure(mirror, config -> config.clearRetainBytes());
+    }
+
+    private void configure(MirroredTopic mirror, Consumer<io.holdfast.v1.TopicConfig.Builder> change) {
         FollowSourceRequest.Builder request = FollowSourceRequest.newBuilder()
                 .setTopic(mirror.name())
                 .setEpoch(mirror.status().epoch())
                 .setSource(mirror.status().source())
                 .addAllQueueGroups(mirror.status().queueGroups())
                 .setDefinition(ProjectBackups.parse(TopicDefinition.parser(), mirror.definition()));
-        request.getDefinitionBuilder().getConfigBuilder().setStream(StreamMessages.toProto(stream));
+        change.accept(request.getDefinitionBuilder().getConfigBuilder());
         call(service -> service.followSource(request.build()));
     }
 

@@ -56,7 +56,8 @@ final class TopicPart implements Part {
                 topics.update(name, config -> config.partitions(topic.config().partitions() + 1));
             }
             case 2 -> {
-                long bytes = step.oneIn(2) ? 0 : 500 + step.below(2_000);
+                // Whether the copy of a compacted topic keeps this limit depends on when each cluster compacts.
+                long bytes = step.oneIn(2) || topic.config().compaction() != null ? 0 : 500 + step.below(2_000);
                 step.say("limit", name, "to bytes:", bytes);
                 topics.update(name, config -> config.retainBytes(bytes).protectUnsettled(false));
             }

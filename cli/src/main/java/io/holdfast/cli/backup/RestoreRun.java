@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.CompactedSize;
 import io.holdfast.cli.copy.CopiedTopic;
 import io.holdfast.cli.copy.CopyFailures;
 import io.holdfast.cli.copy.ExceededLimits;
@@ -232,6 +233,7 @@ final class RestoreRun {
                 ExceededLimits.of(client, to.status()).ifPresent(limits -> limits.lift(client, topic.name(), false));
             }
         }
+        CompactedSize.liftLimit(client, to.status(), false);
         RestoredLimits.report(client, to);
         client.mirrors().finishPromotion(to.status());
     }

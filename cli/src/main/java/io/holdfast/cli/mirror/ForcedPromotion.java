@@ -1,6 +1,7 @@
 package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
+import io.holdfast.cli.copy.CompactedSize;
 import io.holdfast.cli.copy.ExceededLimits;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.PreparedCommits;
@@ -55,6 +56,7 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
             client.mirrors().beginPromotion(client.mirrors().describe(name).status(), offsets);
         }
         ExceededLimits.of(client, topic).ifPresent(limits -> limits.lift(client, name, isPlan));
+        CompactedSize.liftLimit(client, topic, isPlan);
         if (!isPlan) {
             new PreparedCommits(client, topic.topic()).removeCommitted();
             client.mirrors().finishPromotion(client.mirrors().describe(name).status());
