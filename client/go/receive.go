@@ -114,6 +114,7 @@ type member struct {
 	mutex     sync.Mutex
 	stream    pb.RecordService_ConsumeClient
 	processed uint64
+	deletions uint64
 	sentAt    time.Time
 	isBroken  bool
 }
@@ -126,6 +127,10 @@ func (m *member) process(ctx context.Context, response *pb.ConsumeResponse, hand
 	}
 	if err := handler.reportDeleted(response.Topic, response.Deleted); err != nil {
 		return err
+	}
+	if response.Deleted != nil {
+		m.deletions++
+		m.send(&pb.ConsumeRequest{Request: &pb.ConsumeRequest_ProcessedDeletions{ProcessedDeletions: m.deletions}})
 	}
 	defer m.acknowledge()
 	for i := 0; i < len(response.Records) && !m.isBroken && ctx.Err() == nil; i++ {

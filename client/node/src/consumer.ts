@@ -51,12 +51,16 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
       group: this.group, topics: this.topics, previousMemberId: '', createWith: create ? { start: startAt(start) } : undefined,
       windowRecords: checkInteger('windowRecords', windowRecords, 0), processingTimeout: fromMillis(processingTimeoutMs),
     };
+    let processedDeletions = 0;
     this.begin();
     try {
       for await (const [response, stream] of this.cluster.stream(RecordService.Consume, () => ({ open }), this.stopped)) {
         const { memberId, topic, records, deleted } = response;
-        if (stream !== this.#stream) [this.#stream, this.#processed, open.previousMemberId] = [stream, 0, memberId];
-        if (deleted) reportDeleted({ topic, ...deleted }, this.options);
+        if (stream !== this.#stream) [this.#stream, this.#processed, processedDeletions, open.previousMemberId] = [stream, 0, 0, memberId];
+        if (deleted) {
+          reportDeleted({ topic, ...deleted }, this.options);
+          stream.write({ processedDeletions: ++processedDeletions });
+        }
         if (!records.length) continue;
         const units = split(records.map((record) => fromApi(topic, record)));
         for (const unit of units) {

@@ -63,6 +63,19 @@ describe('readers, consumers and workers', { concurrency: true }, () => {
     assert.deepEqual(gaps, [{ topic, partition: 0, fromOffset: 1, untilOffset: 3 }]);
   });
 
+  test('a group commits a deletion without later records only when a member has handled it', async (t) => {
+    const { client, topic } = await newTopic(t, numbers(3));
+    await collect(client.consumer(topic, topic), 1);
+    await client.topics.trim(topic, 0, 3);
+
+    await assert.rejects(collect(client.consumer(topic, topic), 1), { reason: 'RECORDS_DELETED' });
+    const handling = client.consumer(topic, topic, { onDeleted: () => handling.stop() });
+    assert.deepEqual(await collect(handling), []);
+    await client.producer(topic).sendAll([{ value: '3' }]);
+
+    assert.deepEqual(await values(client.consumer(topic, topic), 1), ['3']);
+  });
+
   test('a reader reports records that were deleted while it was cut off', async (t) => {
     const [{ client, topic }, proxy] = [await newTopic(t, ['0']), await newProxy(t)];
     const records = connect(t, { addresses: [proxy.address, ADDRESS] }).reader(topic)[Symbol.asyncIterator]();

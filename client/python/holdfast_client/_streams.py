@@ -1,7 +1,6 @@
 """The reader and the consumer: RecordService.Follow and RecordService.Consume."""
 
 import threading
-from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import islice, takewhile
 from typing import Any, Literal
@@ -34,6 +33,7 @@ class RecordStream(Receiver[Record | DeletedRecords]):
         self._inbox_bytes = 0  # since the inbox was last empty
         self._in_hand = 0  # the application has so many records from the front of the inbox
         self._processed = 0
+        self._deletions_in_hand = self._processed_deletions = 0
         super().__init__(cluster)
 
     def _put(self, topic: str, response: Message, size: int) -> None:
@@ -86,8 +86,12 @@ class RecordStream(Receiver[Record | DeletedRecords]):
                 if not self._inbox or isinstance(first := self._inbox[0], Record):
                     return True
                 self._inbox.popleft()
+                self._deletions_in_hand = 1
                 self._monitor.notify_all()
             self._on_deleted(first)
+            with self._monitor:
+                self._processed_deletions += self._deletions_in_hand
+                self._monitor.notify_all()
         return False
 
     def acknowledge(self) -> None:
@@ -171,9 +175,9 @@ class BaseConsumer(RecordStream):
         finally:
             with self._monitor:
                 ended.set()
-                # The group delivers the records again, perhaps to another member.
-                self._inbox = deque(item for item in self._inbox if isinstance(item, DeletedRecords))
-                self._in_hand = self._processed = 0
+                # The group delivers the records and deletions again, perhaps to another member.
+                self._inbox.clear()
+                self._in_hand = self._processed = self._deletions_in_hand = self._processed_deletions = 0
                 self._monitor.notify_all()
         if not self._is_closing:
             raise HoldfastError("UNAVAILABLE", "NOT_APPLIED", "the node has ended the stream", 0)
@@ -181,14 +185,18 @@ class BaseConsumer(RecordStream):
     def _requests(self, ended: threading.Event) -> Iterator[bytes]:
         """A thread of gRPC runs this. It acknowledges when `acknowledge` wakes it, and else ten times a second."""
         yield self._request + encode("ConsumeRequest", open={"previous_member_id": self._member_id})
-        sent, is_last = 0, False
+        sent, sent_deletions, is_last = 0, 0, False
         while not is_last:
             with self._monitor:
-                if not (ended.is_set() or self._is_closing) and (self._inbox or self._processed == sent):
+                has_news = (self._processed, self._processed_deletions) != (sent, sent_deletions)
+                if not (ended.is_set() or self._is_closing) and (self._inbox or not has_news):
                     self._monitor.wait(0.1 if self._inbox else None)
                 if ended.is_set():
                     return
-                processed, is_last = self._processed, self._is_closing
+                processed, deletions, is_last = self._processed, self._processed_deletions, self._is_closing
+            if deletions > sent_deletions:
+                sent_deletions = deletions
+                yield encode("ConsumeRequest", processed_deletions=deletions)
             if processed > sent:
                 sent = processed
                 yield encode("ConsumeRequest", processed=processed)

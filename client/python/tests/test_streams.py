@@ -107,6 +107,23 @@ class ConsumerTest(WithTopic):
             self.assertEqual(take(consumer, 2), [3, 4])
         self.assertEqual(gaps, [DeletedRecords(self.topic, 0, 1, 3)])
 
+    def test_reports_a_deletion_without_later_records_until_a_member_handles_it(self):
+        self.produce(range(3))
+        with self.member() as consumer:
+            take(consumer, 1)
+        self.client.topics.trim(self.topic, 0, 3)
+        gaps = []
+
+        with self.fails("RECORDS_DELETED"), self.member() as consumer:
+            take(consumer, 1)
+        with self.member(on_deleted=lambda gap: (gaps.append(gap), consumer.stop())) as consumer:
+            self.assertEqual(list(consumer), [])
+        self.produce([3])
+
+        with self.member() as consumer:
+            self.assertEqual(take(consumer, 1), [3])
+        self.assertEqual(gaps, [DeletedRecords(self.topic, 0, 1, 3)])
+
     def test_creates_its_group_as_asked_and_stops_from_another_thread(self):
         self.produce([0])
         with self.fails("GROUP_NOT_FOUND"), self.member(create=False):

@@ -13,6 +13,7 @@ import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.SeekTarget;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
@@ -45,6 +46,7 @@ class ConsumeStreamIT extends HealthyCluster {
         final CompletableFuture<String> id = new CompletableFuture<>();
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         final StreamObserver<ConsumeRequest> requests;
+        final CompletableFuture<Long> deletedFrom = new CompletableFuture<>();
         volatile long committed;
 
         Member(int node, ConsumeOpen.Builder open) {
@@ -56,6 +58,9 @@ class ConsumeStreamIT extends HealthyCluster {
         public void onNext(ConsumeResponse response) {
             id.complete(response.getMemberId());
             committed = response.getCommitted();
+            if (response.hasDeleted()) {
+                deletedFrom.complete(response.getDeleted().getFromOffset());
+            }
             got.addAll(texts(response.getRecordsList()));
         }
 
@@ -211,6 +216,34 @@ class ConsumeStreamIT extends HealthyCluster {
 
         assertThat(hanging.failure()).hasMessageContaining("acknowledged no record for 1 s");
         assertThat(join(2, open("hanging")).await(5)).isEqualTo(numbered(0, 5));
+    }
+
+    @Test
+    void shouldReportADeletionUntilAMemberAcknowledgesIt() {
+        RecordProducer producer = fill("trimmed", 1, 3);
+        Member first = join(1, open("trimmed"));
+        first.await(3);
+        first.acknowledge(1);
+        first.leave();
+        client.topics().trim(new TopicPartition("trimmed", 0, 0), 3);
+        int leader = cluster.leaderOf(client, "trimmed", 0); // a follower may still have the records
+
+        for (int acknowledged = 0; acknowledged <= 1; acknowledged++) {
+            Member member = join(leader, open("trimmed"));
+            assertThat(member.deletedFrom)
+                    .succeedsWithin(RunningCluster.PATIENCE)
+                    .isEqualTo(1L);
+            member.requests.onNext(ConsumeRequest.newBuilder()
+                    .setProcessedDeletions(acknowledged)
+                    .build());
+            member.leave();
+        }
+
+        producer.store(records(List.of("k:later")));
+        Member last = join(leader, open("trimmed"));
+        assertThat(last.await(1)).containsExactly("k:later");
+        assertThat(last.deletedFrom).isNotDone();
+        last.leave();
     }
 
     @Test

@@ -15,6 +15,7 @@ final class ConsumeCall extends DeliveringCall<ConsumeResponse> implements Reque
     /** The highest acknowledgement. One step takes all that have arrived, so a client cannot make steps pile up. */
     private final AtomicLong processed = new AtomicLong();
 
+    private final AtomicLong processedDeletions = new AtomicLong();
     private final Runnable acknowledgeSoon = ThreadPools.coalescing(this::inOrder, this::acknowledge);
     private volatile boolean isOpened;
     private @Nullable StreamMember member;
@@ -31,17 +32,19 @@ final class ConsumeCall extends DeliveringCall<ConsumeResponse> implements Reque
                 member = new StreamMember(this, request.getOpen());
                 member.join();
             });
-        } else if (request.hasProcessed() && isOpened) {
+        } else if ((request.hasProcessed() || request.hasProcessedDeletions()) && isOpened) {
             processed.accumulateAndGet(request.getProcessed(), Math::max);
+            processedDeletions.accumulateAndGet(request.getProcessedDeletions(), Math::max);
             acknowledgeSoon.run();
         } else {
-            inOrder(() -> fail(Refusal.invalid("send `open` in the first message, and `processed` in all others")));
+            inOrder(() ->
+                    fail(Refusal.invalid("send `open` in the first message, and acknowledgements in all others")));
         }
     }
 
     private void acknowledge() {
         if (member != null) {
-            member.acknowledge(processed.get());
+            member.acknowledge(processed.get(), processedDeletions.get());
         }
     }
 

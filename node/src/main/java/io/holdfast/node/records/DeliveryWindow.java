@@ -29,6 +29,8 @@ final class DeliveryWindow {
     private final Deque<Sent> open = new ArrayDeque<>();
     private long sent;
     private long processed;
+    private long sentDeletions;
+    private long processedDeletions;
     private long openBytes;
     private long progressNanos;
     private long period;
@@ -141,6 +143,23 @@ final class DeliveryWindow {
 
     long processed() {
         return processed;
+    }
+
+    /** Counts a report of deleted records, and returns its number in the stream, from 1 on. It takes no room. */
+    long addDeletion() {
+        return ++sentDeletions;
+    }
+
+    void acknowledgeDeletions(long count) {
+        if (count > sentDeletions) {
+            throw Refusal.invalid(
+                    "acknowledge at most " + sentDeletions + " deletions: the count begins at 0 in each stream");
+        }
+        processedDeletions = Math.max(processedDeletions, count);
+    }
+
+    long processedDeletions() {
+        return processedDeletions;
     }
 
     /** For how long the client has had records, and has acknowledged none. */

@@ -30,6 +30,10 @@ final class MemberPartition extends DeliveredTopic {
 
     private long processed;
     private long committed = NONE;
+    /** The last report of deleted records: its number in the stream, and the offset after them. */
+    private long deletion;
+
+    private long deletedUntil;
     private boolean isLookingUp;
     private boolean isRevoked;
 
@@ -74,9 +78,13 @@ final class MemberPartition extends DeliveredTopic {
                 }));
     }
 
-    /** Without unacknowledged records, it also passes the offsets that have no records. */
+    /** When the client has acknowledged everything, it also passes the offsets that have no records. */
     private long position() {
-        return processed < delivered ? processed : next().getOrDefault(number, NONE);
+        return awaitsAcknowledgement() ? processed : next().getOrDefault(number, NONE);
+    }
+
+    private boolean awaitsAcknowledgement() {
+        return processed < delivered || (window.processedDeletions() < deletion && processed <= deletedUntil);
     }
 
     Optional<OffsetCommit> uncommitted() {
@@ -135,6 +143,12 @@ final class MemberPartition extends DeliveredTopic {
 
     @Override
     void report(DeletedRecords deleted) {
+        if (!awaitsAcknowledgement()) {
+            delivered = deleted.getFromOffset();
+            processed = delivered;
+        }
+        deletion = window.addDeletion();
+        deletedUntil = deleted.getUntilOffset();
         client.accept(response().setDeleted(deleted));
     }
 

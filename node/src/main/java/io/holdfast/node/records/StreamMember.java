@@ -83,8 +83,9 @@ final class StreamMember {
         return session.isValid() && window.room() > 0;
     }
 
-    void acknowledge(long count) {
-        window.acknowledge(count);
+    void acknowledge(long records, long deletions) {
+        window.acknowledgeDeletions(deletions);
+        window.acknowledge(records);
         commit();
         call.follower.resume();
     }
