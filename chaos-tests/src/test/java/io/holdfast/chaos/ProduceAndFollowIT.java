@@ -163,22 +163,25 @@ class ProduceAndFollowIT extends HealthyCluster {
 
     @Test
     void shouldRefuseOnlyTheBadRecords() {
-        RecordProducer producer = create("mixed", partitions(1).subjects("mixed.>"));
+        RecordProducer producer =
+                create("mixed", partitions(1).subjects("mixed.>").timestampBeforeMax(Duration.ofDays(1)));
         List<Record> records = List.of(
                 record("k:first"),
                 record("k:" + "x".repeat(1 << 20)),
                 record("k:subject").toBuilder().setSubject("other").build(),
                 record("k:priority").toBuilder().setPriority(10).build(),
+                record("k:old").toBuilder().setEventTime(Timestamps.EPOCH).build(),
                 record("k:last"));
 
         List<ProduceResult> results = producer.accept(producer.call(1, producer.next(records)));
         producer.store(RecordProducer.left(records, results));
 
-        assertThat(results.subList(1, 4))
+        assertThat(results.subList(1, 5))
                 .extracting(one -> one.getError().getReason())
                 .containsExactly(
                         ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
                         ErrorReason.ERROR_REASON_INVALID_BATCH,
+                        ErrorReason.ERROR_REASON_INVALID_REQUEST,
                         ErrorReason.ERROR_REASON_INVALID_REQUEST);
         assertThat(stored("mixed")).containsExactly("k:first", "k:last");
     }

@@ -287,10 +287,11 @@ public final class AppendValidator {
         }
     }
 
-    /** Checks the size and the subject of a record before it joins a batch. The leader checks the batch again. */
-    public void checkRecord(TopicRow topic, Principal sender, LogRecord record) {
+    /** Checks the size, the subject and the timestamp of a record before it joins a batch. The leader checks the batch again. */
+    public void checkRecord(TopicRow topic, Principal sender, LogRecord record, long nowMs) {
         checkRecordSize(MetadataImage.group(topic, 0), sender, record.sizeInBytes());
         SubjectRules.check(state.image(), topic, record);
+        TimestampRules.check(topic.getConfig(), record, nowMs);
     }
 
     /** @param bytes as computed by {@link io.holdfast.record.LogRecord#sizeInBytes} */

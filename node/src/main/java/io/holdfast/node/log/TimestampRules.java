@@ -30,14 +30,7 @@ final class TimestampRules {
             return batches.stream().map(batch -> stamped(batch, nowMs)).toList();
         }
         if (topic.hasTimestampBeforeMax() || topic.hasTimestampAfterMax()) {
-            long firstMs = topic.hasTimestampBeforeMax()
-                    ? nowMs - Durations.toMillis(topic.getTimestampBeforeMax())
-                    : Long.MIN_VALUE;
-            long lastMs = topic.hasTimestampAfterMax()
-                    ? nowMs + Durations.toMillis(topic.getTimestampAfterMax())
-                    : Long.MAX_VALUE;
-            batches.forEach(batch ->
-                    batch.forEachStored(0, (delta, record) -> check(record.timestampMs(), firstMs, lastMs, nowMs)));
+            batches.forEach(batch -> batch.forEachStored(0, (delta, record) -> check(topic, record, nowMs)));
         }
         return batches;
     }
@@ -46,13 +39,19 @@ final class TimestampRules {
         return BatchRewrite.of(batch, record -> new LogRecord(nowMs, record.key(), record.value(), record.headers()));
     }
 
-    private static void check(long timestampMs, long firstMs, long lastMs, long nowMs) {
-        if (timestampMs != NONE && (timestampMs < firstMs || timestampMs > lastMs)) {
+    /** @throws Refusal if the topic would keep the record's timestamp, and it is out of bounds */
+    static void check(TopicConfig topic, LogRecord record, long nowMs) {
+        long timestampMs = record.timestampMs();
+        boolean isEarly = topic.hasTimestampBeforeMax()
+                && timestampMs < nowMs - Durations.toMillis(topic.getTimestampBeforeMax());
+        boolean isLate =
+                topic.hasTimestampAfterMax() && timestampMs > nowMs + Durations.toMillis(topic.getTimestampAfterMax());
+        if ((isEarly || isLate) && timestampMs != NONE && !topic.getStampAppendTime()) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_INVALID_REQUEST,
                     "correct the timestamp, or raise the topic's "
-                            + (timestampMs < firstMs ? "timestamp_before_max" : "timestamp_after_max")
-                            + ": a record has " + timestampMs + " ms since 1970, the leader's clock has " + nowMs,
+                            + (isEarly ? "timestamp_before_max" : "timestamp_after_max")
+                            + ": a record has " + timestampMs + " ms since 1970, the node's clock has " + nowMs,
                     Map.of(REFUSED, Long.toString(timestampMs)));
         }
     }

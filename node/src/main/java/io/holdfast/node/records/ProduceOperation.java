@@ -140,7 +140,8 @@ final class ProduceOperation implements Operation<ProduceRequest, ProduceRespons
         for (int i = 0; i < request.getRecordsCount(); i++) {
             try {
                 LogRecord record = RecordConversion.toLog(request.getRecords(i), nowMs);
-                log.appends().checkRecord(topic, Principal.ANONYMOUS, record); // tokens have the limit of clients
+                log.appends()
+                        .checkRecord(topic, Principal.ANONYMOUS, record, nowMs); // tokens have the limit of clients
                 if (rules.permits(record)) {
                     records.add(record);
                 } else {
