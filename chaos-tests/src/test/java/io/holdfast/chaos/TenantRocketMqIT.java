@@ -37,7 +37,7 @@ class TenantRocketMqIT extends TenantConnections {
     @Test
     void shouldKeepTopicsAndGroupsApart() throws IOException {
         RocketMqSocket bank = keep(secured.rocketMq(client, BANK));
-        RocketMqSocket shop = keep(secured.rocketMq(client, SHOP));
+        RocketMqSocket shop = keep(secured.rocketMq(client, SHOP).asVersion5());
         bank.publish("bank%jobs", 0, "first");
         bank.ask(Request.heartbeat("teller", "bank%jobs", "bank%g")).confirmed();
         bank.ask(Request.commit("bank%jobs", "bank%g", 0, 1)).confirmed();
@@ -77,6 +77,17 @@ class TenantRocketMqIT extends TenantConnections {
         assertThat(bank.pull("%DLQ%bank%g", "bank%g", 0, 0, RunningCluster.PATIENCE)
                         .bodies())
                 .containsExactly("first");
+    }
+
+    /** Such a client would take the error for "no offset", and skip the group's backlog once it has the permission. */
+    @Test
+    void shouldNotAnswerTheDeniedOffsetQueryOfVersion4() throws IOException {
+        RocketMqSocket shop = keep(secured.rocketMq(client, SHOP));
+        shop.publish("shop%backlog", 0, "waiting");
+
+        shop.write(Request.committed("shop%backlog", "bank%g", 0));
+
+        assertThat(shop.ask(Request.send("shop%backlog", 0, "next")).code()).isEqualTo(ResponseCode.SUCCESS);
     }
 
     @Test

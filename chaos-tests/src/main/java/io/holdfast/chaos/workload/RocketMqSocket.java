@@ -22,7 +22,8 @@ import javax.net.ssl.SSLContext;
  */
 public final class RocketMqSocket implements Closeable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int VERSION = 409;
+    private static final int VERSION_4 = 409;
+    private static final int VERSION_5 = 413;
     private static final int RESPONSE_FLAG = 1;
     private static final int PULL_NOT_FOUND = 19;
     private static final int PULL_AGAIN = 20;
@@ -33,6 +34,7 @@ public final class RocketMqSocket implements Closeable {
 
     private final ClientConnection connection;
     private String apiKey = "";
+    private int version = VERSION_4;
 
     public record Request(int code, Map<String, ?> fields, String body) {
         public static Request send(String topic, int queue, String body) {
@@ -98,10 +100,14 @@ public final class RocketMqSocket implements Closeable {
         }
 
         public byte[] frame() throws IOException {
+            return frame(VERSION_4);
+        }
+
+        private byte[] frame(int version) throws IOException {
             ObjectNode header = JSON.createObjectNode()
                     .put("code", code)
                     .put("language", "JAVA")
-                    .put("version", VERSION);
+                    .put("version", version);
             ObjectNode texts = header.put("opaque", 0).put("flag", 0).putObject("extFields");
             fields.forEach((name, value) -> texts.put(name, value.toString()));
             byte[] json = JSON.writeValueAsBytes(header);
@@ -129,6 +135,12 @@ public final class RocketMqSocket implements Closeable {
 
     public RocketMqSocket(String address, Duration timeout) throws IOException {
         connection = new ClientConnection(address, timeout);
+    }
+
+    /** Reports version 5.0.0 instead of 4.9.8. */
+    public RocketMqSocket asVersion5() {
+        version = VERSION_5;
+        return this;
     }
 
     /** @param key an API key. If it is empty, the certificate logs in */
@@ -170,7 +182,7 @@ public final class RocketMqSocket implements Closeable {
     }
 
     public void write(Request request) throws IOException {
-        connection.write((apiKey.isEmpty() ? request : request.with("AccessKey", apiKey)).frame());
+        connection.write((apiKey.isEmpty() ? request : request.with("AccessKey", apiKey)).frame(version));
     }
 
     public Response next() throws IOException {

@@ -6,7 +6,6 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.node.gateway.PulledPartition;
-import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.v1.Start;
 import java.util.Map;
@@ -18,6 +17,9 @@ import java.util.function.Supplier;
 record QueueOffsets(Catalog catalog, PullGroups groups) {
     /** A new group starts at 0 in a queue that still has all its messages, up to this number. RocketMQ does so while they are in memory. */
     static final int YOUNG_MESSAGES_MAX = 1_000_000;
+
+    /** 5.0.0, as RocketMQ numbers its versions. */
+    private static final int VERSION_5 = 413;
 
     private static final int QUERY = 14;
     private static final int UPDATE = 15;
@@ -53,7 +55,7 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
         return RocketMqNames.group(request.text("consumerGroup"));
     }
 
-    /** Clients of version 4 take each error for "no offset", and skip to the end of the queue. After a timeout they ask again. */
+    /** Clients before version 5 take each error for "no offset", and skip to the end of the queue. After a timeout they ask again. */
     private CompletableFuture<Response> query(RocketMqSession session, RocketMqFrame request) {
         return FutureFailures.caught(() -> {
                     ofGroup(session, request);
@@ -65,11 +67,8 @@ record QueueOffsets(Catalog catalog, PullGroups groups) {
                                             ? answer(offset.get()).now()
                                             : firstOffset(queue, request)));
                 })
-                .exceptionally(failure -> switch (Errors.refusal(failure).reason()) {
-                    case ERROR_REASON_INVALID_REQUEST, ERROR_REASON_PERMISSION_DENIED, ERROR_REASON_UNAUTHENTICATED ->
-                        RocketMqError.response(failure);
-                    default -> Response.SENT;
-                });
+                .exceptionally(
+                        failure -> request.version() >= VERSION_5 ? RocketMqError.response(failure) : Response.SENT);
     }
 
     private static CompletableFuture<Response> firstOffset(PulledPartition queue, RocketMqFrame request) {
