@@ -199,13 +199,11 @@ class CatchUpIT extends FreshTopic {
 
         cluster.restart(2);
 
-        TestCluster.await("the damaged replica to be reported", PATIENCE, () -> {
-            var replica = cluster.replicas(client, 2, TOPIC).get(0);
-            return replica != null && replica.damage().contains("Raft log and votes are missing");
-        });
         produce(50, 100); // the other two carry on
         List<Long> ends = ends();
         cluster.awaitCaughtUp(client, 2, TOPIC, ends, PATIENCE); // it has joined as a new member
+        // Its status shows the damage only until the repair, which can end before the node is ready.
+        assertThat(cluster.node(2).logFile()).content().contains("its Raft log and votes are missing");
         assertSameEverywhere(ends);
     }
 
