@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.chaos.workload.JmsLibrary;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
@@ -175,7 +177,7 @@ class JmsTopicsIT extends JmsServers {
     }
 
     @Test
-    void shouldDropTheOldestMessagesOfAHangingSubscriber() throws Exception {
+    void shouldMakeDeadLettersOfWhatAHangingSubscriberLoses() throws Exception {
         Target target = new Target(JmsLibrary.OPENWIRE, true);
         Session session = target.session();
         Topic topic = session.createTopic(newName());
@@ -186,6 +188,57 @@ class JmsTopicsIT extends JmsServers {
         send(session, topic, "a" + third, "b" + third, "c" + third, "too large" + third.repeat(3));
 
         assertThat(texts(hanging, 2)).map(text -> text.charAt(0)).containsExactly('b', 'c');
+        assertThat(texts(deadLettersOf(session, topic), 2))
+                .map(text -> text.charAt(0))
+                .containsExactlyInAnyOrder('a', 't');
+    }
+
+    @ParameterizedTest
+    @MethodSource("openWire")
+    void shouldKeepWhatExpiresForASubscriberButNotWhatItGivesUp(Target target) throws Exception {
+        Session session = target.connect("?jms.prefetchPolicy.all=0&jms.redeliveryPolicy.maximumRedeliveries=0")
+                .createSession(Session.SESSION_TRANSACTED);
+        Session sender = target.session();
+        for (Topic topic : List.of(session.createTopic(newName()), session.createTemporaryTopic())) {
+            MessageConsumer subscriber = session.createConsumer(topic);
+            MessageProducer producer = session.createProducer(topic);
+            producer.send(session.createTextMessage("given up"));
+            session.commit();
+            next(subscriber);
+            session.rollback();
+            producer.send(session.createTextMessage("transient"), DeliveryMode.NON_PERSISTENT, 4, 1);
+            Message late = session.createTextMessage("expired");
+            producer.send(late, DeliveryMode.PERSISTENT, 4, 1);
+            RunningCluster.await("the expiry", RunningCluster.PATIENCE, () -> ((ActiveMQMessage) late).isExpired());
+            session.commit();
+
+            Message letter = next(deadLettersOf(sender, topic));
+
+            assertThat(text(letter)).isEqualTo("expired");
+            assertThat((Object) ((ActiveMQMessage) letter).getOriginalDestination())
+                    .isEqualTo(topic);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("openWire")
+    void shouldKeepWhatTheConsumerOfATemporaryQueueGivesUp(Target target) throws Exception {
+        Session session =
+                target.connect("?jms.redeliveryPolicy.maximumRedeliveries=0").createSession();
+        TemporaryQueue queue = session.createTemporaryQueue();
+        send(session, queue, "reply");
+        session.createConsumer(queue).setMessageListener(message -> {
+            throw new IllegalStateException("no stock");
+        });
+
+        Message letter = next(deadLettersOf(target.session(), queue));
+
+        assertThat((Object) ((ActiveMQMessage) letter).getOriginalDestination()).isEqualTo(queue);
+        assertThat(letter.getStringProperty("dlqDeliveryFailureCause")).endsWith("IllegalStateException: no stock");
+    }
+
+    private static MessageConsumer deadLettersOf(Session session, Destination origin) throws JMSException {
+        return session.createConsumer(session.createQueue("ActiveMQ.DLQ"), "JMSDestination = '" + origin + "'");
     }
 
     @ParameterizedTest
@@ -201,8 +254,7 @@ class JmsTopicsIT extends JmsServers {
                 });
         send(session, topic, "order");
 
-        Message letter = next(session.createConsumer(
-                session.createQueue("ActiveMQ.DLQ"), "JMSDestination = 'topic://" + topic.getTopicName() + "'"));
+        Message letter = next(deadLettersOf(session, topic));
 
         assertThat((Object) ((ActiveMQMessage) letter).getOriginalDestination()).isEqualTo(topic);
         assertThat(letter.getStringProperty("dlqDeliveryFailureCause")).endsWith("IllegalStateException: no stock");

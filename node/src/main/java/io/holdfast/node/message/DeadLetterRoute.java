@@ -1,9 +1,11 @@
 package io.holdfast.node.message;
 
+import io.holdfast.v1.QueueDeclaration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the dead letters of queues to their dead-letter exchanges. Any thread; it does not block. */
@@ -24,6 +26,23 @@ public interface DeadLetterRoute {
             BrokerMessage message,
             Cause cause,
             Attempts attempts);
+
+    /**
+     * Gives a dead letter to {@code route} as the rules of its queue demand.
+     *
+     * @param queue null for a group that is no declared queue
+     * @param reason as the consumer has given it; can be empty
+     */
+    static CompletableFuture<Result> sendByRulesOf(
+            @Nullable QueueDeclaration queue,
+            BrokerMessage message,
+            Cause cause,
+            String reason,
+            Function<BrokerMessage, CompletableFuture<Result>> route) {
+        return queue != null && ActiveMqQueues.holdFor(queue)
+                ? ActiveMqQueues.sendDeadLetter(queue, message, cause, reason, route)
+                : route.apply(message);
+    }
 
     /** What the attempts for one letter have achieved, so that a further one gives no queue a second copy. In memory only. */
     final class Attempts {

@@ -10,6 +10,9 @@ public interface DeclaredView {
 
     List<Binding> bindingsTo(String queue);
 
+    /** Unlike a refused request, it leaves no entry in the audit log. */
+    boolean mayPublishTo(String queue);
+
     /** Must not block. A name can be reported twice. */
     interface Watcher {
         void changed(String queue, boolean exists);

@@ -53,7 +53,7 @@ public interface HeldMessage {
     /** Only the first call has an effect. It returns the credit that the message has taken. */
     void settle(Verdict verdict);
 
-    /** Like {@link Verdict#REJECT}. A logged queue keeps the reason, which can be empty, with the dead letter. */
+    /** Like {@link Verdict#REJECT}. The dead letter has the reason, which can be empty, unless its queue is in the memory of another node. */
     default void reject(String reason) {
         settle(Verdict.REJECT);
     }

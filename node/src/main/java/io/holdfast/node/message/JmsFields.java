@@ -36,6 +36,11 @@ public final class JmsFields {
         return mode == null ? !message.headers().containsKey(OF_STOMP) : !mode.equals("1");
     }
 
+    /** False for a message without a delivery mode, such as one of NATS or MQTT. */
+    static boolean isMarkedPersistent(BrokerMessage message) {
+        return "2".equals(message.properties().text(MessageProperty.DELIVERY_MODE));
+    }
+
     /** 0 for never, as for a dead letter. */
     public static long expirationMs(BrokerMessage message) {
         TypedValue time = message.headers().get(HeaderNames.JMS_EXPIRATION);

@@ -110,6 +110,12 @@ public record QueueSettings(
         return ActiveMqQueues.isSubscription(declaration);
     }
 
+    /** Whether a temporary queue drops this dead letter although it has a dead-letter exchange. */
+    public static boolean dropsDeadLetter(
+            QueueDeclaration declaration, BrokerMessage message, DeadLetterRoute.Cause cause) {
+        return ActiveMqQueues.dropsFromTemporary(declaration, message, cause);
+    }
+
     /** Whether the dead letters of a logged queue wait while their next queue is full or missing. Equivalent declarations can differ in this. */
     public static boolean waitsForTargets(QueueDeclaration declaration) {
         return TypedValues.of("at-least-once")

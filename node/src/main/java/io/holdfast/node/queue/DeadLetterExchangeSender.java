@@ -15,7 +15,6 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.QueueDeadRouted;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.UserIdRules;
-import io.holdfast.node.message.ActiveMqQueues;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
@@ -116,11 +115,12 @@ final class DeadLetterExchangeSender {
                 dead,
                 cause,
                 attempts.computeIfAbsent(new Death(replica, group, letter), first -> new Attempts()));
-        QueueDeclaration declaration = state.image().declarationOf(group);
-        return declaration != null && ActiveMqQueues.holdFor(declaration)
-                ? ActiveMqQueues.sendDeadLetter(
-                        declaration, message, cause, letter.dead().getReason(), route)
-                : route.apply(message);
+        return DeadLetterRoute.sendByRulesOf(
+                state.image().declarationOf(group),
+                message,
+                cause,
+                letter.dead().getReason(),
+                route);
     }
 
     private static Cause cause(DeathCause cause) {

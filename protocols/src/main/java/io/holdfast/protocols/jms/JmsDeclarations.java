@@ -40,15 +40,11 @@ public final class JmsDeclarations {
 
     /** Fails with QUEUE_LOCKED while another connection has the id. One that a library has generated is unique already. */
     public CompletableFuture<Void> claimClientId(String id) {
-        return id.isEmpty() || id.startsWith("ID:") ? DONE : declare(exclusive(CLIENT_PREFIX + id));
+        return id.isEmpty() || id.startsWith("ID:") ? DONE : declare(exclusive(CLIENT_PREFIX + id), QueuePurpose.QUEUE);
     }
 
     private static QueueDeclaration.Builder exclusive(String name) {
         return QueueDeclaration.newBuilder().setName(name).setExclusive(true);
-    }
-
-    private CompletableFuture<Void> declare(QueueDeclaration.Builder queue) {
-        return declare(queue, QueuePurpose.QUEUE);
     }
 
     private CompletableFuture<Void> declare(QueueDeclaration.Builder queue, QueuePurpose purpose) {
@@ -56,11 +52,13 @@ public final class JmsDeclarations {
     }
 
     public CompletableFuture<Void> create(JmsDestination destination) {
-        return destination.isTemporary()
-                ? declare(
-                        exclusive(destination.key()),
-                        destination.isTopic() ? QueuePurpose.TEMPORARY_TOPIC : QueuePurpose.QUEUE)
-                : prepare(destination);
+        return switch (destination.kind()) {
+            case TEMPORARY_QUEUE ->
+                CompletableFuture.allOf(
+                        ActiveMqQueues.declareTemporaryQueue(broker, view, exclusive(destination.key())));
+            case TEMPORARY_TOPIC -> declare(exclusive(destination.key()), QueuePurpose.TEMPORARY_TOPIC);
+            default -> prepare(destination);
+        };
     }
 
     public CompletableFuture<?> delete(JmsDestination destination) {
@@ -130,10 +128,9 @@ public final class JmsDeclarations {
                     .thenApply(ok -> subscription.queue());
         }
         QueueDeclaration.Builder own = exclusive("").setAutoDelete(true);
-        return allowed.thenCompose(ok -> broker.declareQueue(
-                        destination.kind() == Kind.EXCHANGE
-                                ? own.build()
-                                : ActiveMqQueues.ofSubscriber(own).build()))
+        return allowed.thenCompose(ok -> destination.kind() == Kind.EXCHANGE
+                        ? broker.declareQueue(own.build())
+                        : ActiveMqQueues.declareSubscriber(broker, view, own, QueuePurpose.QUEUE))
                 .thenCompose(queue -> broker.bind(selector.addTo(destination.binding(queue.name())))
                         .exceptionallyCompose(failure ->
                                 abandon(queue.name()).thenCompose(deleted -> CompletableFuture.failedFuture(failure)))
@@ -179,11 +176,13 @@ public final class JmsDeclarations {
     private CompletableFuture<Void> declareQueueOf(JmsSubscription subscription) {
         return subscription.isDurable()
                 ? ActiveMqQueues.declareDurable(broker, view, subscription.queue(), QueuePurpose.SUBSCRIPTION)
-                : declare(
-                        ActiveMqQueues.ofSubscriber(QueueDeclaration.newBuilder()
+                : CompletableFuture.allOf(ActiveMqQueues.declareSubscriber(
+                        broker,
+                        view,
+                        QueueDeclaration.newBuilder()
                                 .setName(subscription.queue())
-                                .setAutoDelete(true)),
-                        QueuePurpose.SUBSCRIPTION);
+                                .setAutoDelete(true),
+                        QueuePurpose.SUBSCRIPTION));
     }
 
     /** The topic of a durable subscription. Fails with QUEUE_NOT_FOUND. */

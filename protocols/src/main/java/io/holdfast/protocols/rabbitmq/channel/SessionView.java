@@ -29,6 +29,11 @@ record SessionView(Topology topology, AccessControl access, Supplier<RequestCont
     }
 
     @Override
+    public boolean mayPublishTo(String queue) {
+        return access.may(contexts.get().principal(), ExchangeAccess.toPublish(namespace, "", queue));
+    }
+
+    @Override
     public Runnable watch(String prefix, Watcher watcher) {
         Principal user = contexts.get().principal();
         Topology.Listener listener = new Topology.Listener() {

@@ -88,14 +88,12 @@ final class StompSubscriptions {
                 && declaration.getArgumentsCount() == 0;
         boolean isNamedHere =
                 !declaration.getName().isEmpty() && !declaration.getName().equals(frame.text("x-queue-name"));
-        return context.declarations()
-                .declareQueue(
-                        isAsInJms
-                                ? ActiveMqQueues.ofSubscriber(declaration.toBuilder())
-                                        .build()
-                                : declaration,
-                        isNamedHere ? QueuePurpose.SUBSCRIPTION : QueuePurpose.QUEUE)
-                .thenApply(Declared::name)
+        QueuePurpose purpose = isNamedHere ? QueuePurpose.SUBSCRIPTION : QueuePurpose.QUEUE;
+        CompletableFuture<Declared> declared = isAsInJms
+                ? ActiveMqQueues.declareSubscriber(
+                        context.declarations(), context.view(), declaration.toBuilder(), purpose)
+                : context.declarations().declareQueue(declaration, purpose);
+        return declared.thenApply(Declared::name)
                 .thenCompose(queue -> declaration.getExclusive()
                         ? CompletableFuture.completedFuture(queue)
                         : context.channel().checkMayConsume(queue).thenApply(ok -> queue))

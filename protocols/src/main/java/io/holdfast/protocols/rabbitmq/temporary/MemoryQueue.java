@@ -80,7 +80,7 @@ final class MemoryQueue implements QueueAccess {
         expires = settings.expires();
         clock = node.clock();
         memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
-        deadLetters = new PendingDeadLetters(declaration, settings, memory, node);
+        deadLetters = new PendingDeadLetters(new DeadLetterTarget(declaration, settings, node), memory);
         contents = new QueueContents(settings, QueueSettings.mayLoseMessages(declaration), memory, deadLetters);
         groups = new MessageGroups<>(contents::restartSearches);
         isSingleActive = settings.isSingleActiveConsumer();
@@ -443,10 +443,19 @@ final class MemoryQueue implements QueueAccess {
 
         @Override
         public void settle(Verdict verdict) {
+            settle(verdict, "");
+        }
+
+        @Override
+        public void reject(String reason) {
+            settle(Verdict.REJECT, reason);
+        }
+
+        private void settle(Verdict verdict, String reason) {
             change(now -> {
                 if (end(verdict)) {
                     progressAt = now;
-                    contents.settle(entry, verdict, now);
+                    contents.settle(entry, verdict, reason, now);
                 }
             });
         }

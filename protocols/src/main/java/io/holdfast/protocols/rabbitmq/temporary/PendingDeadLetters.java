@@ -1,14 +1,8 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
-import io.holdfast.consensus.Retry;
-import io.holdfast.consensus.Timer;
-import io.holdfast.node.message.DeadLetterRoute.Attempts;
+import com.google.common.base.Ascii;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
-import io.holdfast.node.message.DeadLetterRoute.Result;
-import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.task.SerialExecutor;
-import io.holdfast.v1.QueueDeclaration;
-import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,42 +11,62 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Takes the dead letters of one temporary AMQP or STOMP queue to its exchange in their order, or drops them if it has none. They count as
- * memory of the queue until they are stored, and they outlive the queue. Any thread.
+ * memory until they are stored, and they outlive the queue. Any thread.
  */
 final class PendingDeadLetters {
     private static final int IN_FLIGHT_MAX = 256;
     /** The queues of a node share the memory for letters on their way. */
     private static final long IN_FLIGHT_BYTES_MAX = 2 << 20;
 
-    private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(8);
+    /** As in a logged queue. */
+    private static final int REASON_CHARACTERS_MAX = 200;
 
-    private final QueueDeclaration queue;
-    private final QueueSettings settings;
+    private final DeadLetterTarget target;
     private final QueueMemory.Share memory;
-    private final QueueContext node;
     private final Queue<Letter> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
+    private final AtomicLong evictedBytes = new AtomicLong();
     private final Runnable sendInOrder = SerialExecutor.coalescing(this::sendWaiting);
 
-    private record Letter(QueuedMessage entry, Cause cause, String exchange) {}
+    private record Letter(QueuedMessage entry, Cause cause, String reason, Runnable whenStored) {}
 
-    PendingDeadLetters(QueueDeclaration queue, QueueSettings settings, QueueMemory.Share memory, QueueContext node) {
-        this.queue = queue;
-        this.settings = settings;
+    PendingDeadLetters(DeadLetterTarget target, QueueMemory.Share memory) {
+        this.target = target;
         this.memory = memory;
-        this.node = node;
+    }
+
+    void add(QueuedMessage entry, Cause cause) {
+        add(entry, cause, "");
     }
 
     /** Calls nothing outside, so the queue can hold its lock. {@link #send} must follow. */
-    void add(QueuedMessage entry, Cause cause) {
-        String exchange = settings.deadLetterExchange();
-        if (exchange == null) {
-            memory.giveBack(entry);
+    void add(QueuedMessage entry, Cause cause, String reason) {
+        if (target.takes(entry.message, cause)) {
+            String start = Ascii.truncate(reason, REASON_CHARACTERS_MAX, "");
+            waiting.add(new Letter(entry, cause, start, () -> memory.giveBack(entry)));
         } else {
-            waiting.add(new Letter(entry, cause, exchange));
+            memory.giveBack(entry);
         }
+    }
+
+    /** False while too many evicted messages are not stored yet. */
+    boolean takesEvicted() {
+        return evictedBytes.get() < IN_FLIGHT_BYTES_MAX;
+    }
+
+    /** Like {@link #add}, but the queue gets its room at once. The letter counts only for the node. */
+    void addEvicted(QueuedMessage entry) {
+        if (target.takes(entry.message, Cause.MAXLEN)) {
+            CompletableFuture<Void> stored = new CompletableFuture<>();
+            memory.keepUntil(entry, stored);
+            evictedBytes.addAndGet(entry.bytes);
+            waiting.add(new Letter(entry, Cause.MAXLEN, "", () -> {
+                evictedBytes.addAndGet(-entry.bytes);
+                stored.complete(null);
+            }));
+        }
+        memory.giveBack(entry);
     }
 
     void send() {
@@ -71,29 +85,11 @@ final class PendingDeadLetters {
     }
 
     private void send(Letter letter) {
-        Attempts attempts = new Attempts();
-        Timer timer = (task, nanos) -> node.clock().at(node.clock().now() + nanos, task);
-        Retry retry = Retry.doubling(PAUSE_MIN, PAUSE_MAX, timer);
-        retry.run(() -> route(letter, attempts), failure -> true).thenAccept(result -> {
-            if (result == Result.UNFIT) {
-                node.metrics().lostDeadLetters.inc();
-            }
-            memory.giveBack(letter.entry);
+        target.store(letter.entry.message, letter.cause, letter.reason).thenRun(() -> {
+            letter.whenStored.run();
             inFlight.decrementAndGet();
             inFlightBytes.addAndGet(-letter.entry.bytes);
             send();
         });
-    }
-
-    private CompletableFuture<Result> route(Letter letter, Attempts attempts) {
-        return node.deadLetters()
-                .send(
-                        queue.getNamespace(),
-                        queue.getName(),
-                        letter.exchange,
-                        settings.deadLetterRoutingKey(),
-                        letter.entry.message,
-                        letter.cause,
-                        attempts);
     }
 }

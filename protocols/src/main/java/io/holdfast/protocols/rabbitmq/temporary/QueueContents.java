@@ -51,13 +51,14 @@ final class QueueContents {
     boolean add(BrokerMessage message, Duration delay, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
         QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare());
+        boolean mayEvict = dropsOldest && deadLetters.takesEvicted();
         while (!memory.take(entry)) {
-            if (!dropsOldest || !canMakeRoom(entry)) {
+            if (!mayEvict || !canMakeRoom(entry)) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_OVERLOADED,
                         "consume messages: the temporary queue has no memory left");
             }
-            memory.giveBack(ready.takeNext());
+            deadLetters.addEvicted(ready.takeNext());
         }
         if (delay.toMillis() <= 0) {
             return admit(entry, expiry, now);
@@ -154,7 +155,8 @@ final class QueueContents {
         return entry;
     }
 
-    void settle(QueuedMessage entry, Verdict verdict, long now) {
+    /** @param reason for {@link Verdict#REJECT}; can be empty */
+    void settle(QueuedMessage entry, Verdict verdict, String reason, long now) {
         if (verdict == Verdict.UNSEEN) {
             entry.deliveries--;
         }
@@ -163,7 +165,7 @@ final class QueueContents {
         if (verdict == Verdict.ACCEPT) {
             memory.giveBack(entry);
         } else if (verdict == Verdict.REJECT) {
-            deadLetters.add(entry, Cause.REJECTED);
+            deadLetters.add(entry, Cause.REJECTED, reason);
         } else if (deliveryLimit != null && entry.deliveries > deliveryLimit) {
             deadLetters.add(entry, Cause.DELIVERY_LIMIT);
         } else if (entry.deadline <= now) {
@@ -180,7 +182,7 @@ final class QueueContents {
             endHold(entry);
             ready.add(entry);
         } else {
-            settle(entry, Verdict.RELEASE, now);
+            settle(entry, Verdict.RELEASE, "", now);
         }
     }
 

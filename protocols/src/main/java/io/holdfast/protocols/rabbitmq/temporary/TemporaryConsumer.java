@@ -297,10 +297,19 @@ final class TemporaryConsumer implements QueueConsumer, QueueSubscription.Sink {
 
         @Override
         public void settle(Verdict verdict) {
+            settle(verdict, () -> held.settle(verdict));
+        }
+
+        @Override
+        public void reject(String reason) {
+            settle(Verdict.REJECT, () -> held.reject(reason));
+        }
+
+        private void settle(Verdict verdict, Runnable inQueue) {
             if (isSettled.compareAndSet(false, true)) {
                 int returns = verdict.keepsOrder(message().headers().containsKey(HeaderNames.MESSAGE_GROUP)) ? 1 : 0;
                 returnsBegun.addAndGet(returns);
-                held.settle(verdict); // first, so that a requeued message is the next one
+                inQueue.run(); // first, so that a requeued message is the next one
                 returnsPassed.addAndGet(returns);
                 credits.giveBack(1);
                 wakeUp.run();

@@ -15,7 +15,7 @@ final class TemporaryMetrics {
     final Counter refusedForMemory;
     /** Messages that this node could not pass to the node of their queue. */
     final Counter refusedBetweenNodes;
-    /** Dead letters that their exchange has refused again and again. */
+    /** Dead letters that their exchange can never take, or has not taken while their publisher waited. */
     final Counter lostDeadLetters;
 
     TemporaryMetrics(MetricRegistry registry) {

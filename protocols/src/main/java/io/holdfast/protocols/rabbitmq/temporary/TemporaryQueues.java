@@ -49,6 +49,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     private final Executor executor;
     private final TemporaryMetrics metrics;
     private final TopologyRows rows;
+    private final QueueContext shared;
     private final LocalTemporaryQueues own;
     private final QueueLinks links;
     private final RepeatedTask ticks;
@@ -80,7 +81,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
                 rows::linksShareMessages,
                 clock,
                 metrics);
-        own = new LocalTemporaryQueues(rows, new QueueContext(clock, memory, deadLetters, metrics));
+        shared = new QueueContext(clock, memory, deadLetters, metrics);
+        own = new LocalTemporaryQueues(rows, shared);
         links = new QueueLinks(
                 other -> channels.open(state.nodeAddress(other)),
                 own,
@@ -100,10 +102,17 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         }
         int host = queue.getTemporary().getNodeId();
         if (host != state.nodeId() && state.isDown(host)) {
+            // As for a subscriber that has left, there is no dead letter.
             metrics.refusedBetweenNodes.inc();
             return CompletableFuture.completedFuture(missed(queue));
         }
-        return offer(queue, message, delay).thenApply(added -> added == Added.NO_ROOM ? missed(queue) : added);
+        QueueDeclaration declaration = queue.getDeclaration();
+        return offer(queue, message, delay)
+                .thenCompose(added -> added == Added.NO_ROOM
+                        ? new DeadLetterTarget(declaration, QueueSettings.of(declaration), shared)
+                                .storeMissed(message)
+                                .thenApply(over -> missed(queue))
+                        : CompletableFuture.completedFuture(added));
     }
 
     private Added missed(DeclaredQueue queue) {

@@ -51,6 +51,11 @@ public final class ScriptedBroker {
                 }
 
                 @Override
+                public boolean mayPublishTo(String queue) {
+                    return true;
+                }
+
+                @Override
                 public Runnable watch(String prefix, Watcher watcher) {
                     return () -> {};
                 }

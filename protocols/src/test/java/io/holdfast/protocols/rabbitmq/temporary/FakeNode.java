@@ -28,6 +28,7 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     static final TemporaryLimits ROOMY = new TemporaryLimits(64 << 20, 128 << 20);
 
     final FakeClock clock = new FakeClock();
+    final QueueContext context;
     final LocalTemporaryQueues queues;
     /** Each as its body, a space, and its cause. */
     final List<String> deadLetters = new ArrayList<>();
@@ -47,18 +48,13 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
 
     FakeNode(TemporaryLimits limits) {
         TemporaryMetrics metrics = new TemporaryMetrics(registry);
-        queues = new LocalTemporaryQueues(
+        context = new QueueContext(
+                clock,
+                new QueueMemory(
+                        limits, MemoryShare.of(limits.nodeBytesMax()), this::linksShareMessages, clock, metrics),
                 this,
-                new QueueContext(
-                        clock,
-                        new QueueMemory(
-                                limits,
-                                MemoryShare.of(limits.nodeBytesMax()),
-                                this::linksShareMessages,
-                                clock,
-                                metrics),
-                        this,
-                        metrics));
+                metrics);
+        queues = new LocalTemporaryQueues(this, context);
     }
 
     static BrokerMessage message(String body) {

@@ -4,6 +4,7 @@ import static io.holdfast.protocols.rabbitmq.temporary.FakeNode.declaration;
 import static io.holdfast.protocols.rabbitmq.temporary.FakeNode.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.TemporaryLimits;
 import io.holdfast.node.message.BrokerMessage;
@@ -12,10 +13,14 @@ import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.DeadLetterRoute.Result;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
+import io.holdfast.node.message.MessageProperties;
+import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.MessageReceiver;
+import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.QueueDeclaration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,6 +36,8 @@ import org.junit.jupiter.api.Test;
 /** What {@link TemporaryQueueSimulationTest} leaves out: turns, slow receivers, memory, threads, and the end of a queue. */
 class MemoryQueueTest {
     private static final String LARGE = "x".repeat(100_000);
+    private static final Map<String, String> OF_SUBSCRIBER =
+            Map.of("holdfast-rules", "activemq-subscription", "x-dead-letter-exchange", "d");
 
     private final FakeNode node = new FakeNode(new TemporaryLimits(4 << 20, 6 << 20));
     private final ExecutorService threads = Executors.newFixedThreadPool(6);
@@ -193,6 +200,61 @@ class MemoryQueueTest {
 
         assertThat(node.deadLetters.size()).isEqualTo(30);
         assertThat(node.metric("bytes")).isZero();
+    }
+
+    @Test
+    void shouldEvictNoMoreWhileTheDeadLettersOfASubscriberWait() {
+        FakeNode roomy = new FakeNode(new TemporaryLimits(4 << 20, 64 << 20));
+        DeclaredQueue row = roomy.declare(declaration("subscriber", OF_SUBSCRIBER));
+        MemoryQueue queue = roomy.open(row);
+        roomy.stored = new CompletableFuture<>();
+
+        List<CompletableFuture<Boolean>> adds = IntStream.range(0, 70)
+                .mapToObj(i -> queue.add(persistent(LARGE), Duration.ZERO))
+                .toList();
+
+        assertThat(queue.counts(false).join().getReady()).isEqualTo(41);
+        assertThat(roomy.deadLetters.size()).isEqualTo(21);
+        assertThat(adds).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(70 - 41 - 21);
+        assertThat(roomy.metric("bytes")).isGreaterThan(62L * LARGE.length());
+        roomy.stored.complete(Result.STORED);
+        assertThat(queue.add(persistent(LARGE), Duration.ZERO)).isCompletedWithValue(true);
+        roomy.delete(row);
+        assertThat(roomy.metric("bytes")).isZero();
+    }
+
+    @Test
+    void shouldDropTheEvictedMessagesThatHaveNoDeliveryMode() {
+        MemoryQueue queue = node.queue("subscriber", OF_SUBSCRIBER);
+
+        add(queue, Collections.nCopies(50, LARGE).toArray(String[]::new));
+
+        assertThat(node.metric("refused.memory")).isEqualTo(9);
+        assertThat(node.deadLetters).isEmpty();
+    }
+
+    @Test
+    void shouldHoldThePublisherOfAMissedMessageForASecondAtMost() {
+        QueueDeclaration queue = declaration("subscriber", OF_SUBSCRIBER).build();
+        DeadLetterTarget target = new DeadLetterTarget(queue, QueueSettings.of(queue), node.context);
+        node.isFailing = true;
+        CompletableFuture<Void> lost = target.storeMissed(persistent("lost"));
+        node.clock.passMillis(900);
+        CompletableFuture<Void> kept = target.storeMissed(persistent("kept"));
+        assertThat(lost).isNotDone();
+
+        node.clock.passMillis(300);
+        node.isFailing = false;
+        node.clock.passMillis(100);
+
+        assertThat(List.of(lost, kept)).allSatisfy(wait -> assertThat(wait).isCompletedWithValue(null));
+        assertThat(node.deadLetters).containsExactly("kept MAXLEN");
+        assertThat(node.metric("lost.dead.letters")).isOne();
+    }
+
+    private static BrokerMessage persistent(String body) {
+        MessageProperties mode = MessageProperties.NONE.with(MessageProperty.DELIVERY_MODE, "2");
+        return new BrokerMessage("", "key", mode, Map.of(), ByteString.copyFromUtf8(body));
     }
 
     @Test
