@@ -94,6 +94,13 @@ class PromotedStateTest {
             }
         }
 
+        String refusalToMirror(Site source, String topics) {
+            CommandRun plan = CommandRun.of(
+                    "mirror", "run", topics, "--plan", "--from", source.node.address(), "-a", node.address());
+            assertThat(plan.code()).isOne();
+            return new String(plan.out(), UTF_8);
+        }
+
         /** -1 without the topic. */
         long end(String topic) {
             return client.topics().list().stream().anyMatch(one -> one.name().equals(topic))
@@ -320,11 +327,23 @@ class PromotedStateTest {
         standby.run("mirror promote ticks --force");
         standby.schedule("tick.new", LATER); // with the time and number of a missed one
         Path saved = folder.resolve("diverged.json");
+        main.run("mirror demote ticks");
+        assertThat(main.refusalToMirror(standby, "ticks")).contains("mirror demote --save");
 
         main.run("mirror demote ticks --save " + saved + " --from " + standby.node.address());
 
         standby.run("produce ticks --input json " + saved);
-        assertThat(standby.scheduled()).containsExactly("tick.copied", "tick.new", "tick.missed", "tick.last");
+        main.mirror(standby, "ticks", () -> main.scheduled().size() == 4);
+        assertThat(main.scheduled()).containsExactly("tick.copied", "tick.new", "tick.missed", "tick.last");
+    }
+
+    @Test
+    void shouldNotMirrorIntoATopicThatHasOnlyScheduledRecords() {
+        List.of(main, standby).forEach(site -> site.run("topic create ticks --subjects tick.>"));
+        standby.schedule("tick.own", LATER);
+        standby.run("mirror demote ticks");
+
+        assertThat(standby.refusalToMirror(main, "ticks")).contains("the target has other records");
     }
 
     @Test

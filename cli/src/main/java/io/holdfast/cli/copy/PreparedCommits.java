@@ -1,7 +1,6 @@
 package io.holdfast.cli.copy;
 
 import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Table;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
@@ -31,9 +30,7 @@ public record PreparedCommits(HoldfastClient cluster, Topic topic) {
         undecided().rowMap().forEach((partition, ids) -> {
             List<String> committed =
                     find(partition, ids.keySet()).stream().map(ids::get).toList();
-            for (List<String> some : Iterables.partition(committed, ScheduleCopy.RECORDS_PER_CALL)) {
-                ScheduleCopy.cancelIds(cluster, topic.name(), some);
-            }
+            ScheduleCopy.cancelIds(cluster, topic.name(), committed);
         });
     }
 

@@ -61,7 +61,7 @@ public final class ScheduleCopy {
         missing.flush();
     }
 
-    private static boolean hasAny(MirroredTopic topic) {
+    public static boolean hasAny(MirroredTopic topic) {
         return topic.partitions().stream().anyMatch(one -> one.scheduled() > 0);
     }
 
@@ -83,11 +83,13 @@ public final class ScheduleCopy {
         cancelIds(cluster, topic, Lists.transform(records, ScheduledRecord::id));
     }
 
-    static void cancelIds(HoldfastClient cluster, String topic, List<String> ids) {
-        for (CancelResult result : cluster.schedules().cancel(topic, ids)) {
-            HoldfastException error = result.error();
-            if (error != null && error.reason() != ErrorReason.SCHEDULE_NOT_FOUND) {
-                throw error;
+    public static void cancelIds(HoldfastClient cluster, String topic, List<String> ids) {
+        for (List<String> some : Lists.partition(ids, RECORDS_PER_CALL)) {
+            for (CancelResult result : cluster.schedules().cancel(topic, some)) {
+                HoldfastException error = result.error();
+                if (error != null && error.reason() != ErrorReason.SCHEDULE_NOT_FOUND) {
+                    throw error;
+                }
             }
         }
     }

@@ -2,13 +2,17 @@ package io.holdfast.cli.mirror;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.PrivateFile;
+import io.holdfast.cli.copy.Pages;
+import io.holdfast.cli.copy.ScheduleCopy;
 import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.ScheduledRecord;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
@@ -21,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
@@ -59,8 +64,10 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
                     "run the command again in a moment: a partition does not answer, or has an open transaction");
         }
         keepSchemas(source);
+        // Listed before the records are saved, because an open transaction can still add some.
+        Map<Lineage, List<String>> scheduled = Maps.toMap(topics, this::scheduleIds);
         Output.line("saved " + save(source, topics, file) + " records that the source lacks to " + file);
-        topics.forEach(this::discard);
+        scheduled.forEach(this::discard);
     }
 
     /** If the source's registry has never been a mirror of this one, both stay in use. */
@@ -106,6 +113,12 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
         return topics;
     }
 
+    private List<String> scheduleIds(Lineage both) {
+        return Pages.scheduled(client, both.to().status().topic())
+                .map(ScheduledRecord::id)
+                .toList();
+    }
+
     private long save(MirrorSource source, List<Lineage> topics, Path file) throws IOException {
         long count = 0;
         PrivateFile.create(file);
@@ -124,7 +137,8 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
         return count;
     }
 
-    private void discard(Lineage both) {
+    /** @param scheduled also those that the source has. Once it has delivered one, the mirror could not tell that from an unsaved one */
+    private void discard(Lineage both, List<String> scheduled) {
         if (both.needsWholeCopy() && SchemaCopy.isRegistry(both.to().status().topic())) {
             client.topics().delete(SchemaTopic.NAME, both.to().status().topic().id());
             Output.line("deleted topic " + SchemaTopic.NAME
@@ -143,6 +157,7 @@ record Demotion(HoldfastClient client, TopicChoice choice, boolean isPlan) {
                             both.divergesAt(p),
                             both.to().partitions().get(p).end());
         }
+        ScheduleCopy.cancelIds(client, both.to().name(), scheduled);
         Output.line("topic " + both.to().name() + " can follow the source");
     }
 }

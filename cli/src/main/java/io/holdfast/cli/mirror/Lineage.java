@@ -2,6 +2,7 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.copy.BatchQueue;
 import io.holdfast.cli.copy.CopiedTopic;
+import io.holdfast.cli.copy.ScheduleCopy;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
@@ -10,6 +11,8 @@ import java.util.stream.IntStream;
 
 /** Decides whether an existing topic may follow a source: only if no offset could get two records. */
 record Lineage(MirroredTopic from, MirroredTopic to) {
+    private static final String SAVE = "Save and remove them with holdfast mirror demote --save";
+
     CopiedTopic copied() {
         return new CopiedTopic(from, to);
     }
@@ -84,12 +87,15 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
                 return "the target can have changes that the source lacks, and cannot drop them alone. "
                         + SourceCheck.COPY_AGAIN;
             }
-            return IntStream.range(0, to.partitions().size()).anyMatch(p -> hasDiverged(target, p))
-                    ? "the target has records that the source lacks. Save and remove them with holdfast mirror demote --save"
+            if (IntStream.range(0, to.partitions().size()).anyMatch(p -> hasDiverged(target, p))) {
+                return "the target has records that the source lacks. " + SAVE;
+            }
+            return mayHaveOwnScheduled()
+                    ? "the target has scheduled or prepared records that the source may lack. " + SAVE
                     : "";
         }
         if (to.status().source().isEmpty()) {
-            return to.partitions().stream().allMatch(one -> one.highWatermark() == 0)
+            return to.partitions().stream().allMatch(one -> one.highWatermark() == 0 && one.scheduled() == 0)
                     ? ""
                     : "the target has other records. " + SourceCheck.COPY_AGAIN;
         }
@@ -115,6 +121,12 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
                 || IntStream.range(0, to.partitions().size())
                         .anyMatch(p -> to.partitions().get(p).end()
                                 > from.partitions().get(p).promotedAt() + room);
+    }
+
+    /** A planned promotion has taken all records of its source, so another mirror of that source has only copies. */
+    private boolean mayHaveOwnScheduled() {
+        return ScheduleCopy.hasAny(to)
+                && (from.status().skip() > 0 || to.status().source().isEmpty());
     }
 
     private boolean hasDiverged(HoldfastClient target, int partition) {

@@ -43,7 +43,7 @@ record ScheduleMove(HoldfastClient target, HoldfastClient source) {
             } else if (!source.schedules().listAll(name, "", 1).records().isEmpty()) {
                 Output.error(
                         "topic " + name
-                                + " was promoted earlier, and its source still has scheduled records. A mirror in the other direction replaces them");
+                                + " was promoted earlier, and its source still has scheduled records. To mirror in the other direction, remove them there with holdfast mirror demote --save");
             }
         }
     }
