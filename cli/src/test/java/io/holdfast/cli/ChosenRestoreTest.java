@@ -127,21 +127,25 @@ class ChosenRestoreTest {
     }
 
     @Test
-    void shouldRelayWhatWaitedAtATimeOnlyToTheQueueThatLacksIt() {
+    void shouldRelayWhatWaitedAtATimeAndInTheLaterBackup() {
         bindQueues();
         backup("create");
         fillNarrowQueue();
 
-        assertRelaysAtThisTime();
+        restoreThisTime();
+
+        assertQueuesGet(List.of("a", "b", "c", "a", "b", "c"), List.of("a", "a", "b", "c"));
     }
 
     @Test
-    void shouldRelayWhatWaitedInBothBackups() {
+    void shouldRelayWhatWaitedInTheEarlierBackupOnlyToTheQueueThatLacksIt() {
         bindQueues();
         fillNarrowQueue();
         backup("create");
 
-        assertRelaysAtThisTime();
+        restoreThisTime();
+
+        assertQueuesGet(List.of("a", "b", "c", "c"), List.of("a", "b", "c"));
     }
 
     @Test
@@ -149,20 +153,58 @@ class ChosenRestoreTest {
         bindQueues();
         fillNarrowQueue();
 
-        assertRelaysAtThisTime();
+        restoreThisTime();
+
+        assertQueuesGet(List.of("a", "b", "c", "a", "b", "c"), List.of("a", "a", "b", "c"));
     }
 
-    private void assertRelaysAtThisTime() {
+    private void restoreThisTime() {
         tick("c");
         Instant at = moment();
         tick("too late");
+        restoreFromNextBackup(at);
+    }
+
+    private void restoreFromNextBackup(Instant at) {
         backup("create");
         clearRelay();
-
-        assertThat(backup("restore", "--at=" + at, "--plan").err()).contains("bound queues can lack");
         backup("restore", "--at=" + at);
+    }
 
-        assertQueuesGet("a", "b", "c", "new");
+    @Test
+    void shouldRelayWhatWaitedOnlyBetweenTwoBackups() {
+        bindQueues();
+        client.subjects().publish(Message.of("tick.a", "a")).join();
+        backup("create");
+        tick("b");
+        Instant at = moment();
+        assertNarrowQueueGets(List.of("a", "b"));
+        awaitRelay();
+
+        restoreFromNextBackup(at);
+
+        assertQueuesGet(List.of("a", "b", "b"), List.of("a", "b"));
+    }
+
+    @Test
+    void shouldRelayWhatWaitedWithASubjectAndABindingThatTheEarlierBackupLacks() {
+        bindQueues();
+        client.subjects().publish(Message.of("tick.a", "a")).join();
+        backup("create");
+        client.topics().update("ticks", config -> config.subjects("tick.>", "listed", "former"));
+        List<String> subjects = List.of("listed", "former");
+        for (String subject : subjects) {
+            client.exchanges().bind(Binding.toQueue("amq.topic", "narrow", subject));
+            send(record("ticks", subject).withSubject(subject));
+        }
+        Instant at = moment();
+        assertNarrowQueueGets(List.of("a", "listed", "former"));
+        awaitRelay();
+        client.topics().update("ticks", config -> config.subjects("tick.>", "listed"));
+
+        restoreFromNextBackup(at);
+
+        assertQueuesGet(List.of("a"), List.of("a", "listed", "former"));
     }
 
     @Test
@@ -175,7 +217,7 @@ class ChosenRestoreTest {
         backup("restore", "--topic=ticks", "--topic=narrow", "--topic=wide");
         String renamed = backup("restore", "--topic=ticks=copy").err();
 
-        assertQueuesGet("a", "b", "new");
+        assertQueuesGet(List.of("a", "b"), List.of("a", "b"));
         assertThat(List.of(
                         renamed,
                         backup("restore", "--topic=narrow=other", "--plan").err()))
@@ -207,12 +249,19 @@ class ChosenRestoreTest {
 
     private static boolean hasRelayPassed(MirroredTopic.Partition partition) {
         RelayCut cut = assertDoesNotThrow(() -> RelayCut.parseFrom(partition.relayState()));
-        return !cut.hasRow() || cut.getRow().getProgress().getPassedOffset() == partition.end();
+        return !cut.hasRow()
+                || (cut.getRow().getProgress().getPassedOffset() == partition.end()
+                        && !cut.getQueueTopicsMap().containsValue("wide"));
     }
 
     /** A deleted topic would relay its records to the restored queues. */
     private void clearRelay() {
         List.of("wide", "narrow").forEach(name -> client.exchanges().deleteQueue("/", name, false, false));
+        awaitRelay();
+        clear();
+    }
+
+    private static void awaitRelay() {
         while (!client.mirrors()
                 .describe("ticks")
                 .partitions()
@@ -221,12 +270,17 @@ class ChosenRestoreTest {
                 .isEmpty()) {
             LockSupport.parkNanos(20_000_000);
         }
-        clear();
     }
 
-    private static void assertQueuesGet(String... values) {
+    /** A new record follows all that the relay had to do. */
+    private static void assertQueuesGet(List<String> wide, List<String> narrow) {
         tick("new");
-        assertThat(values("wide")).containsExactly(values);
+        assertThat(values("wide"))
+                .isEqualTo(Stream.concat(wide.stream(), Stream.of("new")).toList());
+        assertNarrowQueueGets(Stream.concat(narrow.stream(), Stream.of("new")).toList());
+    }
+
+    private static void assertNarrowQueueGets(List<String> values) {
         QueueLeases leases = client.queueLeases("narrow", "declared", "worker");
         for (String value : values) {
             assertThat(leases.poll(1, Duration.ofSeconds(30), Duration.ofHours(1)))

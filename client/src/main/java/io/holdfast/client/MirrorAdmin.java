@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.holdfast.client.grpc.BackupCutMessages;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.client.grpc.ConsumerGroupMessages;
+import io.holdfast.client.grpc.ExchangeMessages;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.MirrorMessages;
 import io.holdfast.client.grpc.StreamMessages;
@@ -136,6 +137,16 @@ public final class MirrorAdmin {
             definition.setEntry(ProjectBackups.parse(TopicEntry.parser(), entry));
         }
         return definition.build().toByteArray();
+    }
+
+    /** A binding as {@link MirroredTopic.Partition#relayState} has it. */
+    public static byte[] definition(Binding binding) {
+        return ExchangeMessages.toProto(binding).toByteArray();
+    }
+
+    /** An exchange as {@link MirroredTopic.Partition#relayState} has it. */
+    public static byte[] definition(Exchange exchange) {
+        return ExchangeMessages.toProto(exchange).toByteArray();
     }
 
     /** Gives the mirror of a stream other settings than its source has. Call it during a promotion, or a running mirror undoes it. */

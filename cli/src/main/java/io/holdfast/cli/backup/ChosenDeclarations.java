@@ -10,7 +10,6 @@ import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.Exchange;
 import io.holdfast.client.QueueDeclaration;
-import io.holdfast.consensus.topology.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,12 +51,6 @@ final class ChosenDeclarations {
             DeclarationText.read(namespaces, "the backup of " + backup.time(), all);
         }
         return all;
-    }
-
-    /** Whether queues can get the records of subjects. */
-    static boolean bindsSubjects(Snapshot backup) {
-        return savedIn(backup).bindings().stream()
-                .anyMatch(binding -> binding.source().equals(Namespace.SUBJECTS));
     }
 
     private void choose(QueueGroupPart group, RestoreChoice choice, Declarations saved) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param time when the cut was complete, ISO 8601
  * @param deletedTopics they are in the backup only for the dead letters of {@code deletedGroups}, or for unrelayed records
  * @param interest consumer groups that read a topic even without an offset in it
- * @param formerSubjects by topic, for those with unrelayed or scheduled records
+ * @param formerSubjects by topic
  * @param numbers the last ones of producers, by topic id and partition; opaque
  */
 record CutPart(
@@ -76,10 +76,7 @@ record CutPart(
         if (log.deleted()) {
             deletedTopics.add(log.topic().name());
         }
-        boolean hasWaiting = log.partitions().stream()
-                .anyMatch(one -> !one.unrelayed().isEmpty()
-                        || (!log.deleted() && one.schedule().records() > 0));
-        if (hasWaiting && !log.formerSubjects().isEmpty()) {
+        if (!log.formerSubjects().isEmpty()) {
             formerSubjects.put(log.topic().name(), log.formerSubjects());
         }
         for (int p = 0; p < log.partitions().size(); p++) {

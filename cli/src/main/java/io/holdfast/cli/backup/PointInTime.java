@@ -44,6 +44,7 @@ final class PointInTime {
     private final Snapshot earlier;
     private final Snapshot later;
     private final Instant at;
+    private final RelayAtTime relay;
     private final SpanningTransactions spanning = new SpanningTransactions();
     private final RecordProgress progress = new RecordProgress("searching for the time", 0);
     /** The topics of the earlier backup that existed at the time, by name. */
@@ -59,6 +60,7 @@ final class PointInTime {
         this.earlier = earlier;
         this.later = later;
         this.at = at;
+        relay = new RelayAtTime(earlier, later, at);
     }
 
     /**
@@ -95,12 +97,6 @@ final class PointInTime {
                     "left out the transactions of " + spanning.producers()
                             + " producers that were open at that time. For an older client of Kafka,"
                             + " these are all its transactions since the backup before. To restore their records too, add --split-transactions");
-        }
-        if (ChosenDeclarations.bindsSubjects(earlier) || ChosenDeclarations.bindsSubjects(later)) {
-            Output.error(
-                    "bound queues can lack records that waited for them at that time, and reached them before the backup of "
-                            + later.time()
-                            + ": no backup tells which these are. Read them from the topics of their subjects, or restore that backup");
         }
         Snapshot state = state();
         Predicate<Frame> isLeftOut = frame -> !splitsTransactions && spanning.includes(frame);
@@ -150,6 +146,7 @@ final class PointInTime {
         List<TopicPart> topics = Stream.concat(
                         kept.values().stream().map(this::withoutMovedSubjects), added.values().stream())
                 .toList();
+        Declarations declarations = declarations(newGroups);
         return new Snapshot(
                 earlier.time(),
                 topics,
@@ -161,13 +158,13 @@ final class PointInTime {
                                 .filter(one -> kept.containsKey(one.topic()))
                                 .toList(),
                 Maps.filterKeys(earlier.scheduled(), kept::containsKey),
-                declarations(newGroups),
+                DeclarationText.json(declarations),
                 projects,
                 earlier.sessions(),
                 earlier.retained(),
                 earlier.gaps(),
                 earlier.partial() || later.partial(),
-                RelayAtTime.add(CutPart.in(earlier).onlyOf(kept.keySet()), later, topics),
+                relay.addTo(CutPart.in(earlier).onlyOf(kept.keySet()), topics, declarations),
                 null,
                 later.lacks() == null ? earlier.lacks() : later.lacks());
     }
@@ -250,6 +247,7 @@ final class PointInTime {
                 if (isBefore) {
                     skipped += Math.max(0, frame.firstOffset() - end);
                     end = Math.max(end, frame.end());
+                    relay.add(topic, frame);
                 } else {
                     schedule.add(partition, frame);
                 }
@@ -302,7 +300,7 @@ final class PointInTime {
     }
 
     /** Those of the earlier backup, and the queues of new topics with their bindings and exchanges. */
-    private ObjectNode declarations(List<QueueGroupPart> newGroups) {
+    private Declarations declarations(List<QueueGroupPart> newGroups) {
         Declarations all = ChosenDeclarations.savedIn(earlier);
         Declarations after = ChosenDeclarations.savedIn(later);
         Set<Name> queues = newGroups.stream()
@@ -322,6 +320,6 @@ final class PointInTime {
                 all.exchanges().putIfAbsent(Name.of(source), source);
             }
         }
-        return DeclarationText.json(all);
+        return all;
     }
 }

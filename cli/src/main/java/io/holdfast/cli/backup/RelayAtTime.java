@@ -1,49 +1,134 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.cli.backup.CutPart.Unrelayed;
+import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.declare.Declarations;
+import io.holdfast.cli.declare.Declarations.Name;
+import io.holdfast.client.Binding;
+import io.holdfast.client.Binding.DestinationType;
+import io.holdfast.client.Exchange;
+import io.holdfast.client.MirrorAdmin;
+import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.relay.RelayCuts;
+import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.RelayCut;
 import io.holdfast.internal.v1.RelayRow;
+import io.holdfast.internal.v1.RemovedRoute;
+import io.holdfast.record.DeclaredNames;
+import io.holdfast.record.RecordBatch;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Set;
 
-/** Finds the records that waited for bound queues at a time. A record from before it that waits in the later backup has waited then too. */
+/**
+ * Finds the records that may have waited for bound queues at a time. No backup tells when a record between two backups has reached a queue,
+ * so all of them are relayed. For one thread.
+ */
 final class RelayAtTime {
-    private RelayAtTime() {}
+    private final Snapshot earlier;
+    private final Snapshot later;
+    private final Instant at;
+
+    /** By topic id. Sessions also leave records for the relay in topics that list no subjects. */
+    private final Set<Long> withSessionRecords = new HashSet<>();
+
+    RelayAtTime(Snapshot earlier, Snapshot later, Instant at) {
+        this.earlier = earlier;
+        this.later = later;
+        this.at = at;
+    }
+
+    /** Takes a batch that was appended after the earlier backup. */
+    void add(TopicPart topic, Frame frame) {
+        if (new RecordBatch(frame.batch()).producerId() >= ProducerIdSpace.OUTBOXES_FROM) {
+            withSessionRecords.add(topic.topicId());
+        }
+    }
 
     /**
      * Adds such records to the cut of the earlier backup.
      *
      * @param topics with their names and ends at the time
+     * @param restored the declarations that the restore creates
      */
-    static CutPart add(CutPart earlier, Snapshot later, List<TopicPart> topics) throws IOException {
-        Map<Long, String> laterNames =
-                later.topics().stream().collect(Collectors.toMap(TopicPart::topicId, TopicPart::name));
+    CutPart addTo(CutPart before, List<TopicPart> topics, Declarations restored) throws IOException {
+        Map<Long, TopicPart> ofEarlier = Maps.uniqueIndex(earlier.topics(), TopicPart::topicId);
+        Map<Long, TopicPart> ofLater = Maps.uniqueIndex(later.topics(), TopicPart::topicId);
         CutPart after = CutPart.in(later);
+        Declarations declared = ChosenDeclarations.savedIn(later);
+        List<RemovedRoute> routes = laterRoutes(declared, restored);
+        boolean hasBindings = Sets.union(declared.bindings(), restored.bindings()).stream()
+                .anyMatch(binding -> binding.source().equals(Namespace.SUBJECTS));
         List<Unrelayed> unrelayed = new ArrayList<>();
-        Map<String, Map<String, Long>> formerSubjects = new HashMap<>(earlier.formerSubjects());
+        Map<String, Map<String, Long>> formerSubjects = new HashMap<>(before.formerSubjects());
         for (TopicPart topic : topics) {
-            String laterName = laterNames.getOrDefault(topic.topicId(), ""); // a deleted topic has another name
+            TopicPart old = ofEarlier.get(topic.topicId());
+            List<Range> known = old == null ? List.of() : old.partitions();
+            TopicPart next = ofLater.get(topic.topicId());
+            String laterName = next == null ? "" : next.name(); // a deleted topic has another name
+            Map<String, Long> former = new HashMap<>(before.formerSubjects().getOrDefault(topic.name(), Map.of()));
+            former.putAll(after.formerSubjects().getOrDefault(laterName, Map.of()));
+            if (next != null) { // the topic gets its earlier settings, and the relay takes only its own subjects
+                Sets.difference(subjects(next), subjects(topic)).forEach(one -> former.put(one, at.toEpochMilli()));
+            }
+            boolean isRelayed = hasBindings
+                    && (!subjects(topic).isEmpty()
+                            || !former.isEmpty()
+                            || withSessionRecords.contains(topic.topicId()));
             for (int p = 0; p < topic.partitions().size(); p++) {
+                Range range = topic.partitions().get(p);
+                long firstNew = p < known.size() ? known.get(p).end() : range.start();
                 RelayCut joined = RelayCuts.join(
-                        state(earlier.unrelayedIn(topic.name(), p)),
+                        state(before.unrelayedIn(topic.name(), p)),
                         state(after.unrelayedIn(laterName, p)),
-                        topic.partitions().get(p).end());
+                        routes,
+                        isRelayed ? firstNew : range.end(),
+                        range.end());
                 List<Long> ranges = joined.getRow().getBoundsList();
                 if (!ranges.isEmpty()) {
                     unrelayed.add(new Unrelayed(topic.name(), p, ranges, joined.toByteArray()));
-                    formerSubjects.putIfAbsent(
-                            topic.name(), after.formerSubjects().getOrDefault(laterName, Map.of()));
+                    formerSubjects.put(topic.name(), former);
                 }
             }
         }
-        return earlier.with(unrelayed, formerSubjects);
+        return before.with(unrelayed, formerSubjects);
+    }
+
+    /** The restore leaves out the bindings that old queues have got since the earlier backup, but records can have waited for them. */
+    private static List<RemovedRoute> laterRoutes(Declarations declared, Declarations restored) throws IOException {
+        List<RemovedRoute> routes = new ArrayList<>();
+        for (Binding binding : Sets.difference(declared.bindings(), restored.bindings())) {
+            if (binding.namespace().equals(DeclaredNames.ROOT)
+                    && (binding.destinationType() != DestinationType.QUEUE
+                            || restored.queues().containsKey(Name.destination(binding)))) {
+                RemovedRoute.Builder route = RemovedRoute.newBuilder();
+                route.getBindingBuilder().mergeFrom(MirrorAdmin.definition(binding));
+                routes.add(route.build());
+            }
+        }
+        for (Exchange exchange : declared.exchanges().values()) {
+            if (exchange.namespace().equals(DeclaredNames.ROOT)
+                    && !restored.exchanges().containsKey(Name.of(exchange))) {
+                RemovedRoute.Builder route = RemovedRoute.newBuilder();
+                route.getExchangeBuilder().mergeFrom(MirrorAdmin.definition(exchange));
+                routes.add(route.build());
+            }
+        }
+        return routes;
+    }
+
+    private static Set<String> subjects(TopicPart topic) {
+        return Set.copyOf(SavedTopic.settings(topic).subjects());
     }
 
     private static RelayCut state(Unrelayed saved) throws IOException {

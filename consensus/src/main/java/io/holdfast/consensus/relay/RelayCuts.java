@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongBinaryOperator;
 
 /** Takes the {@link RelayTable} of a partition to another cluster, which has other ids and versions, and none of the removed routes. */
 public final class RelayCuts {
@@ -65,47 +64,38 @@ public final class RelayCuts {
         return cut.build();
     }
 
-    /** The records of a cut, and those before {@code end} that only a later cut of the partition has. */
-    public static RelayCut join(RelayCut earlier, RelayCut later, long end) {
+    /**
+     * The records that may have waited at a time between two cuts of a partition. Each queue continues where it was in the earlier cut.
+     *
+     * @param routes that the records need besides those of the cuts and of the restored metadata
+     * @param from the records from this offset on count as waiting, unless the later cut tells that they never did
+     * @param end of the partition at that time
+     */
+    public static RelayCut join(RelayCut earlier, RelayCut later, List<RemovedRoute> routes, long from, long end) {
         List<RelayRange> older = RelayRange.of(earlier.getRow());
+        List<RelayRange> newer = RelayRange.of(later.getRow());
         long olderEnd = older.isEmpty() ? 0 : older.get(older.size() - 1).until();
-        List<RelayRange> newer = RelayRange.of(later.getRow()).stream()
-                .map(range -> range.within(olderEnd, end))
-                .filter(range -> range.from() < range.until())
-                .toList();
-        if (newer.isEmpty()) {
-            return earlier;
-        }
+        RelayRange relayed =
+                new RelayRange(from, newer.isEmpty() ? end : newer.get(0).from(), RelayTerms.getDefaultInstance());
+        int newerRoutes = routes.size() + later.getRow().getRestoredRoutesCount();
         List<RelayRange> ranges = new ArrayList<>();
-        for (RelayRange range : older) {
-            RelayTerms.Builder terms = range.terms().toBuilder();
-            terms.setRestoredRoutes(terms.getRestoredRoutes() + later.getRow().getRestoredRoutesCount());
-            ranges.add(new RelayRange(range.from(), range.until(), terms.build()));
-        }
-        ranges.addAll(newer);
-        RelayCut.Builder cut = RelayCut.newBuilder()
+        older.forEach(range -> ranges.add(withMoreRoutes(range, newerRoutes)));
+        ranges.add(withMoreRoutes(relayed.within(olderEnd, end), newerRoutes));
+        newer.forEach(range -> ranges.add(withMoreRoutes(range.within(olderEnd, end), routes.size())));
+        ranges.removeIf(range -> range.from() >= range.until());
+        return earlier.toBuilder()
                 .setRow(RelayRange.toRow(ranges)
+                        .setProgress(earlier.getRow().getProgress())
+                        .addAllRestoredRoutes(routes)
                         .addAllRestoredRoutes(later.getRow().getRestoredRoutesList())
                         .addAllRestoredRoutes(earlier.getRow().getRestoredRoutesList()))
-                .putAllQueueTopics(later.getQueueTopicsMap())
-                .putAllQueueTopics(earlier.getQueueTopicsMap());
+                .build();
+    }
 
-        // A queue has one cursor. So if it lacks older records, it gets all newer ones.
-        LongBinaryOperator cursor =
-                (first, second) -> first < olderEnd ? first : Math.min(end, Math.max(first, second));
-        RelayProgress before = earlier.getRow().getProgress();
-        RelayProgress after = later.getRow().getProgress();
-        RelayProgress.Builder progress = cut.getRowBuilder()
-                .getProgressBuilder()
-                .setPassedOffset(cursor.applyAsLong(before.getPassedOffset(), after.getPassedOffset()));
-        for (long queue : cut.getQueueTopicsMap().keySet()) {
-            progress.putLagging(
-                    queue,
-                    cursor.applyAsLong(
-                            before.getLaggingOrDefault(queue, before.getPassedOffset()),
-                            after.getLaggingOrDefault(queue, after.getPassedOffset())));
-        }
-        return cut.build();
+    private static RelayRange withMoreRoutes(RelayRange range, int count) {
+        RelayTerms.Builder terms = range.terms().toBuilder();
+        terms.setRestoredRoutes(terms.getRestoredRoutes() + count);
+        return new RelayRange(range.from(), range.until(), terms.build());
     }
 
     /** The commands that restore a cut, in order. The ranges come last, so a new leader finds none without its routes. */
@@ -140,8 +130,7 @@ public final class RelayCuts {
         cut.getRow().getProgress().getLaggingMap().forEach((topicId, offset) -> {
             TopicRow queue = image.topic(cut.getQueueTopicsOrDefault(topicId, ""));
             if (queue != null) {
-                long id = queue.getTopicId(); // joined cuts can have two queues of one name
-                progress.putLagging(id, Math.min(offset, progress.getLaggingOrDefault(id, offset)));
+                progress.putLagging(queue.getTopicId(), offset);
             }
         });
         return progress.build();
