@@ -565,6 +565,30 @@ class ChosenRestoreTest {
     }
 
     @Test
+    void shouldKeepTheSizeLimitOfACompactedTopicThatExceedsOnlyItsAgeLimit() {
+        client.topics()
+                .create(
+                        "aged",
+                        TopicConfig.builder()
+                                .compaction(new Compaction(Duration.ofHours(1), null, null))
+                                .retainFor(Duration.ofSeconds(1))
+                                .retainBytes(1_000_000)
+                                .protectUnsettled(true)
+                                .build());
+        client.queueGroups().create("aged", "holder", QueueGroupConfig.builder().build());
+        write("aged", "old");
+        backup("create");
+        while (client.mirrors().retainedFrom("aged").get(0) == 0) {
+            LockSupport.parkNanos(20_000_000);
+        }
+        clear();
+
+        backup("restore");
+
+        assertThat(client.topics().get("aged").config().retainBytes()).isEqualTo(1_000_000);
+    }
+
+    @Test
     void shouldSendTheLettersOfADeletedGroupOfAWorkQueueThatHasANewGroup() {
         client.topics()
                 .create(

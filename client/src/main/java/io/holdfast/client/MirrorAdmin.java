@@ -29,6 +29,7 @@ import io.holdfast.v1.DescribeMirrorResponse;
 import io.holdfast.v1.DiscardDivergedRequest;
 import io.holdfast.v1.ExportOffsetsRequest;
 import io.holdfast.v1.FollowSourceRequest;
+import io.holdfast.v1.MirrorPartition;
 import io.holdfast.v1.MirrorRole;
 import io.holdfast.v1.MirrorServiceGrpc;
 import io.holdfast.v1.QueueGroupCut;
@@ -86,13 +87,22 @@ public final class MirrorAdmin {
 
     /** For each partition, the offset before which the limits of age and size delete records after a promotion; -1 if it does not answer. */
     public List<Long> retainedFrom(String topic) {
+        return withRetention(topic)
+                .map(one -> one.hasError() ? -1 : one.getRetainedFrom())
+                .toList();
+    }
+
+    /** Whether the limit of size would delete records that the limit of age keeps, or a partition does not answer. */
+    public boolean mayExceedSizeLimit(String topic) {
+        return withRetention(topic).anyMatch(one -> one.hasError() || one.getExceedsSizeLimit());
+    }
+
+    private Stream<MirrorPartition> withRetention(String topic) {
         DescribeMirrorRequest request = DescribeMirrorRequest.newBuilder()
                 .setTopic(topic)
                 .setWithRetention(true)
                 .build();
-        return call(service -> service.describeMirror(request)).getPartitionsList().stream()
-                .map(one -> one.hasError() ? -1 : one.getRetainedFrom())
-                .toList();
+        return call(service -> service.describeMirror(request)).getPartitionsList().stream();
     }
 
     /** Of all consumer groups. */

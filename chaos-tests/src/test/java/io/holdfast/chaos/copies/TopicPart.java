@@ -56,8 +56,7 @@ final class TopicPart implements Part {
                 topics.update(name, config -> config.partitions(topic.config().partitions() + 1));
             }
             case 2 -> {
-                // Whether the copy of a compacted topic keeps this limit depends on when each cluster compacts.
-                long bytes = step.oneIn(2) || topic.config().compaction() != null ? 0 : 500 + step.below(2_000);
+                long bytes = step.oneIn(2) ? 0 : 500 + step.below(2_000);
                 step.say("limit", name, "to bytes:", bytes);
                 topics.update(name, config -> config.retainBytes(bytes).protectUnsettled(false));
             }
@@ -109,7 +108,13 @@ final class TopicPart implements Part {
         TopicAdmin topics = site.client().topics();
         for (Topic topic : site.visibleTopics()) {
             String name = topic.name();
-            view.put("settings of " + name, topic.config() + ", dead letters: " + topic.deadLetters());
+            TopicConfig config = topic.config();
+            if (config.compaction() != null && config.retainBytes() > 0) {
+                // Whether a copy keeps it depends on when each cluster compacts.
+                view.putOptional("size limit of " + name, config.retainBytes());
+                config = config.toBuilder().retainBytes(0).build();
+            }
+            view.put("settings of " + name, config + ", dead letters: " + topic.deadLetters());
             view.putAll("keys of " + name, topics.partitions(name).stream().map(PartitionDescription::keys));
             view.putAll(
                     "ends of " + name,

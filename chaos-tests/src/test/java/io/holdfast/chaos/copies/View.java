@@ -1,9 +1,11 @@
 package io.holdfast.chaos.copies;
 
 import com.google.common.collect.Sets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -15,9 +17,16 @@ final class View {
     private static final long SKIP = 1_000_000_000;
 
     private final Map<String, List<String>> facts = new TreeMap<>();
+    private final Set<String> optional = new HashSet<>();
 
     void put(String name, Object fact) {
         putAll(name, Stream.of(fact));
+    }
+
+    /** A copy may lack this fact, but must not have another one instead. */
+    void putOptional(String name, Object fact) {
+        put(name, fact);
+        optional.add(name);
     }
 
     void putAll(String name, Stream<?> items) {
@@ -33,6 +42,7 @@ final class View {
     List<String> differences(View copy) {
         return new TreeSet<>(Sets.union(facts.keySet(), copy.facts.keySet()))
                 .stream()
+                        .filter(name -> copy.facts.containsKey(name) || !optional.contains(name))
                         .filter(name -> !Objects.equals(facts.get(name), copy.facts.get(name)))
                         .map(name -> "\n" + name + ": " + difference(facts.get(name), copy.facts.get(name)))
                         .toList();

@@ -4,10 +4,9 @@ import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
-import io.holdfast.cli.copy.CompactedSize;
+import io.holdfast.cli.copy.Admission;
 import io.holdfast.cli.copy.CopiedTopic;
 import io.holdfast.cli.copy.CopyFailures;
-import io.holdfast.cli.copy.ExceededLimits;
 import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.PreparedCommits;
@@ -229,13 +228,9 @@ final class RestoreRun {
         }
         if (topic.config().stream() != null) {
             client.backups().streams().removeSettled(to.status());
-            if (choice.isBetweenBackups(topic.part())) {
-                ExceededLimits.of(client, to.status()).ifPresent(limits -> limits.lift(client, topic.name(), false));
-            }
         }
-        CompactedSize.liftLimit(client, to.status(), false);
-        RestoredLimits.report(client, to);
-        client.mirrors().finishPromotion(to.status());
+        new Admission(client, choice.isBetweenBackups(topic.part()), false)
+                .admit(to.status(), () -> RestoredLimits.report(client, to));
     }
 
     private static IOException incomplete(List<CopyFailures.Failure> failures, Set<String> readOnly) {

@@ -1,8 +1,7 @@
 package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
-import io.holdfast.cli.copy.CompactedSize;
-import io.holdfast.cli.copy.ExceededLimits;
+import io.holdfast.cli.copy.Admission;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.PreparedCommits;
 import io.holdfast.client.HoldfastClient;
@@ -54,13 +53,10 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
                 client.mirrors().demote(topic); // the source may have got records since a planned promotion began
             }
             client.mirrors().beginPromotion(client.mirrors().describe(name).status(), offsets);
-        }
-        ExceededLimits.of(client, topic).ifPresent(limits -> limits.lift(client, name, isPlan));
-        CompactedSize.liftLimit(client, topic, isPlan);
-        if (!isPlan) {
             new PreparedCommits(client, topic.topic()).removeCommitted();
-            client.mirrors().finishPromotion(client.mirrors().describe(name).status());
         }
+        new Admission(client, true, isPlan)
+                .admit(isPlan ? topic : client.mirrors().describe(name).status());
         Output.line((isPlan ? "would promote" : "promoted") + " topic " + name + "; each partition skips " + offsets
                 + " offsets. May be lost: " + loss(progress));
     }

@@ -6,7 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
-import io.holdfast.cli.copy.CompactedSize;
+import io.holdfast.cli.copy.Admission;
 import io.holdfast.cli.copy.CopyFailures;
 import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.copy.Part;
@@ -72,14 +72,11 @@ final class PlannedPromotion implements AutoCloseable {
         followers().forEach(both -> client.mirrors().beginPromotion(both.to().status(), 0));
         await(this::afterFence);
         notes.clearProgress();
-        HoldfastClient other = source.client();
         for (Lineage both : promoting()) {
-            if (other != null) { // for Kafka, see RetentionCheck
-                CompactedSize.liftLimit(client, both.to().status(), false);
-            }
-            client.mirrors().finishPromotion(both.to().status());
+            new Admission(client, false, false).admit(both.to().status());
             Output.line("promoted topic " + both.to().name() + ", with all records");
         }
+        HoldfastClient other = source.client();
         if (other != null) {
             new ScheduleMove(client, other)
                     .run(choice, state.hasLevelFour() ? Lists.transform(promoting(), Lineage::to) : null);

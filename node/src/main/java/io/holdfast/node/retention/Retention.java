@@ -126,6 +126,12 @@ public final class Retention implements AutoCloseable {
         return topic == null ? 0 : Math.max(dueByAge(image, topic, replica), dueBySize(topic.getConfig(), replica));
     }
 
+    /** Whether records are beyond the limit of size, but not beyond that of age. */
+    public static boolean exceedsSizeLimit(MetadataImage image, TopicRow topic, PartitionReplica replica) {
+        return dueBySize(topic.getConfig(), replica)
+                > Math.max(replica.log().startOffset(), dueByAge(image, topic, replica));
+    }
+
     private static long dueByAge(MetadataImage image, TopicRow topic, PartitionReplica replica) {
         return topic.getConfig().hasRetainFor()
                 ? replica.log().offsetAt(WallClock.millis() - Projects.retainMs(image, topic))

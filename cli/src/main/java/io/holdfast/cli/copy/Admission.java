@@ -1,0 +1,92 @@
+package io.holdfast.cli.copy;
+
+import io.holdfast.cli.Output;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.SettledRetention;
+import io.holdfast.client.StreamConfig;
+import io.holdfast.client.StreamState;
+import io.holdfast.client.TopicConfig;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The last step of every promotion and restore. A copy can have records that its original has removed: replaced ones in a compacted topic,
+ * and finished jobs in a stream. They count for its limits, which would then delete older records that the original has. So the copy loses
+ * these limits before it admits clients.
+ *
+ * @param isLogNewer whether the records of the copy are newer than the positions of its groups
+ * @param isPlan whether to only print what would change
+ */
+public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPlan) {
+    public void admit(MirrorStatus copy) {
+        admit(copy, () -> {});
+    }
+
+    /** @param lastLook runs while the topic is still read-only, and has its final limits */
+    public void admit(MirrorStatus copy, Runnable lastLook) {
+        if (!copy.source().isEmpty()) { // a demoted topic is no copy
+            liftLimits(copy.topic().name(), copy.topic().config());
+        }
+        lastLook.run();
+        if (!isPlan) {
+            client.mirrors().finishPromotion(copy);
+        }
+    }
+
+    private void liftLimits(String topic, TopicConfig config) {
+        StreamConfig stream = config.stream();
+        if (stream != null && stream.settled() != SettledRetention.KEEP && isLogNewer) {
+            liftLimitsOfStream(topic, stream);
+        } else if (config.compaction() != null
+                && config.retainBytes() > 0
+                && client.mirrors().mayExceedSizeLimit(topic)) {
+            lift(
+                    topic,
+                    "it is compacted",
+                    List.of("--retain-bytes " + config.retainBytes()),
+                    () -> client.mirrors().removeSizeLimit(client.mirrors().describe(topic)));
+        }
+    }
+
+    private void liftLimitsOfStream(String topic, StreamConfig stream) {
+        StreamState state = client.streams().describe(topic);
+        StreamConfig.Builder without = stream.toBuilder();
+        List<String> options = new ArrayList<>();
+        if (!stream.rejectWhenFull() && exceeds(state.records(), stream.recordsMax())) {
+            without.recordsMax(0);
+            options.add("--retain-records " + stream.recordsMax());
+        }
+        if (!stream.rejectWhenFull() && exceeds(state.bytes(), stream.bytesMax())) {
+            without.bytesMax(0);
+            options.add("--retain-bytes " + stream.bytesMax());
+        }
+        long ofOneSubjectAtMost = state.records() - state.subjects() + 1;
+        // With a limit of 1, the source had removed each record that has a successor.
+        if (stream.subjectRecordsMax() > 1 && ofOneSubjectAtMost > stream.subjectRecordsMax()) {
+            without.subjectRecordsMax(0);
+            options.add("--retain-per-subject " + stream.subjectRecordsMax());
+        }
+        if (!options.isEmpty()) {
+            lift(
+                    topic,
+                    "its consumers have caught up",
+                    options,
+                    () -> client.mirrors().configureStream(client.mirrors().describe(topic), without.build()));
+        }
+    }
+
+    private static boolean exceeds(long amount, long limit) {
+        return limit > 0 && amount > limit;
+    }
+
+    /** @param options of {@code holdfast topic update} that set the limits again */
+    private void lift(String topic, String when, List<String> options, Runnable change) {
+        Output.line((isPlan ? "would remove" : "removing") + " limits of topic " + topic
+                + ", which could delete records that its original has. When " + when + ", run: holdfast topic update "
+                + topic + " " + String.join(" ", options));
+        if (!isPlan) {
+            change.run();
+        }
+    }
+}
