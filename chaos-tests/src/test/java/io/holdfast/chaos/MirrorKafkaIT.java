@@ -145,7 +145,7 @@ class MirrorKafkaIT {
     }
 
     @Test
-    void shouldNotPromoteWhatRetentionWouldDeleteHere() throws Exception {
+    void shouldKeepWhatKafkaHasBeyondItsSizeLimit() throws Exception {
         create("packed", 1, Map.of("retention.bytes", "100000"));
         try (var producer = producer(kafka, Map.of())) { // Kafka deletes nothing, because they share a segment
             IntStream.range(0, 300).forEach(i -> producer.send(new ProducerRecord<>("packed", "x".repeat(1_000))));
@@ -154,15 +154,10 @@ class MirrorKafkaIT {
             await("the records", PATIENCE, () -> site.records("packed").size() == 300);
             site.run(0, "mirror verify packed --wait 3m --from-kafka " + kafka);
         }
-        String promote = "mirror promote packed --quiet-time 1ms --from-kafka " + kafka;
 
-        assertThat(site.run(1, promote + " --plan")).contains("retention.bytes");
-        site.run(1, promote + " --timeout 3s");
+        assertThat(site.client().mirrors().retainedFrom("packed")).containsExactly(0L);
+        site.run(0, "mirror promote packed --quiet-time 1ms --from-kafka " + kafka);
         assertThat(site.records("packed")).hasSize(300);
-
-        site.run(0, promote + " --apply-retention");
-        await("retention", PATIENCE, () -> site.records("packed").size() < 300);
-        assertThat(site.run(1, "mirror verify packed --from-kafka " + kafka)).contains("start: offset 0 at the source");
     }
 
     @Test
@@ -192,9 +187,16 @@ class MirrorKafkaIT {
                                     .toHours()
                             == 1);
         }
+        String promote = "mirror promote backfill --quiet-time 1ms --from-kafka " + kafka;
 
-        assertThat(site.run(1, "mirror promote backfill --plan --from-kafka " + kafka))
-                .contains("would delete up to 1 records", "retention.ms");
+        assertThat(site.run(1, promote + " --plan")).contains("would delete up to 1 records", "retention.ms");
+        site.run(1, promote + " --timeout 3s");
+        assertThat(site.values("backfill")).containsExactly("old", "new");
+
+        site.run(0, promote + " --apply-retention");
+        await("retention", PATIENCE, () -> site.values("backfill").equals(List.of("new")));
+        assertThat(site.run(1, "mirror verify backfill --from-kafka " + kafka))
+                .contains("start: offset 0 at the source");
     }
 
     @Test

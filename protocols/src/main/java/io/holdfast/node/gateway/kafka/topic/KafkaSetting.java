@@ -29,6 +29,8 @@ record KafkaSetting(String name, ConfigType type, String byDefault, String expec
     static final String BEFORE_MS = "message.timestamp.before.max.ms";
     static final String AFTER_MS = "message.timestamp.after.max.ms";
     static final String DIFFERENCE_MS = "message.timestamp.difference.max.ms";
+    static final String SEGMENT_BYTES = "segment.bytes";
+    static final String COMPRESSION = "compression.type";
     static final String IN_SYNC_REPLICAS = "min.insync.replicas";
 
     static final String DELETE = "delete";
@@ -53,7 +55,7 @@ record KafkaSetting(String name, ConfigType type, String byDefault, String expec
             longFrom(AFTER_MS, NO_LIMIT, 0),
             // The others are about how Kafka's brokers store and copy records, and have no effect here.
             whole(IN_SYNC_REPLICAS, ConfigType.INT, "", 1, Integer.MAX_VALUE),
-            choice("compression.type", "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
+            choice(COMPRESSION, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
             new KafkaSetting(
                     "compression.gzip.level",
                     ConfigType.INT,
@@ -79,7 +81,7 @@ record KafkaSetting(String name, ConfigType type, String byDefault, String expec
             flag("remote.log.copy.disable"),
             flag("remote.log.delete.on.disable"),
             flag("remote.storage.enable"),
-            intFrom("segment.bytes", 1 << 30, 14), // the limit of Kafka 3
+            intFrom(SEGMENT_BYTES, 1 << 30, 14), // the limit of Kafka 3
             intFrom("segment.index.bytes", 10 << 20, 4),
             longFrom("segment.jitter.ms", 0, 0),
             longFrom("segment.ms", WEEK_MS, 1),

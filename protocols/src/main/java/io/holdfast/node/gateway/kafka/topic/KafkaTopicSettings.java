@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class KafkaTopicSettings {
     private static final long MILLIS_MAX = GatewaySettings.DURATION_MS_MAX;
     /** Larger sizes are no limit. The numbers of JavaScript are exact up to here. */
-    private static final long BYTES_MAX = 1L << 53;
+    static final long BYTES_MAX = 1L << 53;
 
     private static final Set<String> OF_RETENTION = Set.of(RETENTION_MS, RETENTION_BYTES);
     private static final Set<String> OF_COMPACTION = Set.of(TOMBSTONES_MS, COMPACTION_LAG_MS, COMPACTION_DELAY_MS);

@@ -48,8 +48,13 @@ public record MirroredSettings(TopicConfig config, List<String> notes) {
                 notes.add("the setting " + entry.name() + "=" + entry.value() + " is not copied");
             }
         }
-        if (KafkaSetting.items(Objects.requireNonNullElse(settings.get(KafkaSetting.CLEANUP_POLICY), ""))
-                .contains(KafkaSetting.COMPACT)) {
+        // The default would delete records, which a source with an unknown policy may keep.
+        List<String> policies = KafkaSetting.items(
+                Objects.requireNonNull(settings.computeIfAbsent(KafkaSetting.CLEANUP_POLICY, unknown -> "")));
+        if (policies.contains(KafkaSetting.DELETE)) {
+            translateSize(described, settings, notes);
+        }
+        if (policies.contains(KafkaSetting.COMPACT)) {
             translateCompaction(settings, notes);
         }
         if (number(settings, KafkaSetting.MESSAGE_BYTES) > Limits.LARGE_BATCH_BYTES) {
@@ -62,14 +67,44 @@ public record MirroredSettings(TopicConfig config, List<String> notes) {
         return new MirroredSettings(KafkaTopicSettings.changed(plain, settings), notes);
     }
 
+    /** Kafka keeps at least its limit, and up to a segment more. Here a partition keeps at most its limit. */
+    private static void translateSize(Config described, Map<String, @Nullable String> settings, List<String> notes) {
+        long limit = Long.parseLong(Objects.requireNonNullElse(settings.get(KafkaSetting.RETENTION_BYTES), "-1"));
+        if (limit < 0 || limit > KafkaTopicSettings.BYTES_MAX) {
+            return;
+        }
+        long sum = limit + Long.parseLong(valueOrDefault(described, KafkaSetting.SEGMENT_BYTES));
+        settings.put(KafkaSetting.RETENTION_BYTES, Long.toString(sum));
+        notes.add(KafkaSetting.RETENTION_BYTES + "=" + limit + " becomes " + sum
+                + ", because Kafka keeps up to a segment more than its limit");
+        String codec = valueOrDefault(described, KafkaSetting.COMPRESSION);
+        if (!List.of("producer", "uncompressed").contains(codec)) {
+            notes.add(KafkaSetting.COMPRESSION + "=" + codec + " has no effect here. Let the producers compress, or "
+                    + KafkaSetting.RETENTION_BYTES + " keeps fewer records than in Kafka");
+        }
+    }
+
+    private static String valueOrDefault(Config described, String name) {
+        ConfigEntry entry = described.get(name);
+        return entry != null && entry.value() != null && KafkaSetting.accepts(name, entry.value())
+                ? entry.value()
+                : KafkaSetting.named(name).byDefault();
+    }
+
     /** Kafka's maximum lag includes the minimum lag. Here it begins where that one ends. */
     private static void translateCompaction(Map<String, @Nullable String> settings, List<String> notes) {
         long min = number(settings, KafkaSetting.COMPACTION_LAG_MS);
         long max = number(settings, KafkaSetting.COMPACTION_DELAY_MS);
-        if (min == 0) {
-            notes.add("Holdfast also compacts the newest records, which Kafka keeps in its active segment."
-                    + " If consumers need replaced records, set " + KafkaSetting.COMPACTION_LAG_MS + " in Kafka");
-        } else if (max > 0 && max - min <= GatewaySettings.COMPACTION_DELAY_MS_MAX) {
+        if (min == 0) { // here even a consumer that keeps up would miss records
+            long usual = Long.parseLong(
+                    KafkaSetting.named(KafkaSetting.COMPACTION_LAG_MS).byDefault());
+            min = max == 0 ? usual : Math.min(usual, max / 2);
+            settings.put(KafkaSetting.COMPACTION_LAG_MS, Long.toString(min));
+            notes.add(KafkaSetting.COMPACTION_LAG_MS + "=0 becomes " + min
+                    + ", because Kafka does not compact its active segment."
+                    + " If consumers need replaced records for longer, set a lag in Kafka");
+        }
+        if (max > 0 && max - min <= GatewaySettings.COMPACTION_DELAY_MS_MAX) {
             long rest = Math.max(1, max - min);
             settings.put(KafkaSetting.COMPACTION_DELAY_MS, Long.toString(rest));
             notes.add(KafkaSetting.COMPACTION_DELAY_MS + "=" + max + " becomes " + rest

@@ -30,6 +30,58 @@ class MirroredSettingsTest {
     }
 
     @Test
+    void shouldKeepAsManyBytesAsKafkaCan() {
+        MirroredSettings settings = of(Map.of(
+                "cleanup.policy",
+                "delete",
+                "retention.bytes",
+                "100",
+                "segment.bytes",
+                "5000",
+                "compression.type",
+                "zstd"));
+
+        assertThat(settings.config().getRetainBytes()).isEqualTo(5_100);
+        assertThat(settings.notes())
+                .satisfiesExactly(
+                        note -> assertThat(note).contains("becomes 5100"),
+                        note -> assertThat(note).contains("compression.type=zstd"));
+    }
+
+    @Test
+    void shouldAddNoLimitOfSize() {
+        for (long none : new long[] {-1, Long.MAX_VALUE}) {
+            MirroredSettings settings =
+                    of(Map.of("cleanup.policy", "delete", "retention.bytes", "" + none, "segment.bytes", "5000"));
+
+            assertThat(settings.config().getRetainBytes()).isZero();
+            assertThat(settings.notes()).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldDeleteNothingUnderAnUnknownPolicy() {
+        MirroredSettings settings =
+                of(Map.of("cleanup.policy", "none", "retention.ms", "1000", "retention.bytes", "1"));
+
+        assertThat(settings.config().hasRetainFor()).isFalse();
+        assertThat(settings.config().getRetainBytes()).isZero();
+    }
+
+    @Test
+    void shouldNotCompactTheNewestRecords() {
+        Map<String, String> defaults = Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "0");
+        Map<String, String> hurried =
+                Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "0", "max.compaction.lag.ms", "10000");
+
+        assertThat(of(defaults).config().getCompaction().getAfter().getSeconds())
+                .isEqualTo(60);
+        assertThat(of(hurried).config().getCompaction())
+                .returns(5L, one -> one.getAfter().getSeconds())
+                .returns(5L, one -> one.getWithin().getSeconds());
+    }
+
+    @Test
     void shouldNameSettingsThatActInAnotherWay() {
         assertThat(of(Map.of(
                                 "cleanup.policy",
