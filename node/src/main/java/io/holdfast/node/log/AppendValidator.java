@@ -267,7 +267,7 @@ public final class AppendValidator {
         try {
             PartitionReplica replica = leader(group, sender.isNode()); // checked first, because it costs less
             List<RecordBatch> parts = check.accept(image, group, sender, batch, scheduled);
-            SubjectRules.check(image, group, parts);
+            SubjectRules.check(image, group, parts, check.storedBytesMax(image));
             Sequences.checkNumbers(image, sequence, batch.recordCount());
             checkSessionRoom(replica, parts, sequence);
             return parts;
@@ -290,7 +290,7 @@ public final class AppendValidator {
     /** Checks the size, the subject and the timestamp of a record before it joins a batch. The leader checks the batch again. */
     public void checkRecord(TopicRow topic, Principal sender, LogRecord record, long nowMs) {
         checkRecordSize(MetadataImage.group(topic, 0), sender, record.sizeInBytes());
-        SubjectRules.check(state.image(), topic, record);
+        SubjectRules.check(state.image(), topic, record, storedBytesMax());
         TimestampRules.check(topic.getConfig(), record, nowMs);
     }
 

@@ -69,13 +69,16 @@ final class BatchCheck {
         }
     }
 
+    /** A node passes on records that were checked when they came. Their senders may have an acknowledgement, and cannot split them. */
     private MessageLimits limitsOf(MetadataImage image, GroupId group, Principal sender) {
+        int stored = storedBytesMax(image);
+        if (sender.isNode()) {
+            return new MessageLimits(stored, stored);
+        }
         TopicRow topic = image.topic(group.topicId());
-        TopicConfig config = topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig();
-        MessageLimits allowed = sender.isNode()
-                ? MessageLimits.ofQueued(image, config, limits).withGrowth()
-                : MessageLimits.of(config, limits);
-        return new MessageLimits(allowed.recordBytes(), Math.min(allowed.batchBytes(), storedBytesMax(image)));
+        MessageLimits allowed =
+                MessageLimits.of(topic == null ? TopicConfig.getDefaultInstance() : topic.getConfig(), limits);
+        return new MessageLimits(allowed.recordBytes(), Math.min(allowed.batchBytes(), stored));
     }
 
     private BatchSplit split(RecordBatch batch, int bytesMax, boolean mayBePrepared) throws InvalidBatchException {

@@ -2,7 +2,6 @@ package io.holdfast.node.log;
 
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.TopicConfig;
@@ -28,11 +27,6 @@ public record MessageLimits(int recordBytes, int batchBytes) {
         return topic.hasMaxMessageBytes() || !image.supports(FeatureLevel.THIRD)
                 ? of(topic, node)
                 : new MessageLimits(node.queuedBytesMax(), Math.max(node.batchBytesMax(), node.queuedBytesMax()));
-    }
-
-    /** The limits for a node. It passes on messages that were checked when they came, and that may have got more headers since. */
-    MessageLimits withGrowth() {
-        return new MessageLimits(recordBytes + NewEntry.GROWTH_BYTES_MAX, batchBytes + NewEntry.GROWTH_BYTES_MAX);
     }
 
     /** @throws Refusal if a record of this size is too large */

@@ -1,6 +1,7 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
@@ -20,13 +21,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the subjects of new records in topics that list subjects. The records of other topics are not decoded. Any thread. */
 final class SubjectRules {
+    /** More than the headers that a bound queue adds to its copy of a record. */
+    private static final int ADDED_HEADERS = 64;
+
+    /** More than a header grows in that copy, and than an added header has on average. */
+    private static final int GROWTH_BYTES_PER_HEADER = 32;
+
     private SubjectRules() {}
 
     /**
      * @param parts batches whose encoding is checked
-     * @throws Refusal if the subject of a record is invalid, or is neither listed by the topic nor its name
+     * @throws Refusal if the subject of a record is invalid, or is neither listed by the topic nor its name. Also if no queue
+     *     could store the record
      */
-    static void check(MetadataImage image, GroupId group, List<RecordBatch> parts) {
+    static void check(MetadataImage image, GroupId group, List<RecordBatch> parts, int storedBytesMax) {
         TopicRow topic = image.topic(group.topicId());
         if (topic == null || !appliesTo(topic)) {
             return;
@@ -34,6 +42,7 @@ final class SubjectRules {
         Set<Subject> checked = new HashSet<>();
         for (RecordBatch part : parts) {
             part.forEachStored(0, (offsetDelta, record) -> {
+                checkRoomToGrow(image, record, storedBytesMax);
                 Subject subject = subject(record);
                 if (subject != null && checked.add(subject)) {
                     checkListed(image, topic, subject);
@@ -43,8 +52,12 @@ final class SubjectRules {
     }
 
     /** The same for one record. */
-    static void check(MetadataImage image, TopicRow topic, LogRecord record) {
-        Subject subject = appliesTo(topic) ? subject(record) : null;
+    static void check(MetadataImage image, TopicRow topic, LogRecord record, int storedBytesMax) {
+        if (!appliesTo(topic)) {
+            return;
+        }
+        checkRoomToGrow(image, record, storedBytesMax);
+        Subject subject = subject(record);
         if (subject != null) {
             checkListed(image, topic, subject);
         }
@@ -52,6 +65,17 @@ final class SubjectRules {
 
     private static boolean appliesTo(TopicRow topic) {
         return topic.getConfig().getSubjectsCount() > 0 && !topic.getName().equals(SubjectHomes.FALLBACK);
+    }
+
+    /** The relay would keep such a record, and all later ones, waiting for ever. */
+    private static void checkRoomToGrow(MetadataImage image, LogRecord record, int storedBytesMax) {
+        long headers = record.headers().size() + ADDED_HEADERS;
+        if ((headers > RecordBatch.HEADERS_MAX
+                        || record.sizeInBytes() + GROWTH_BYTES_PER_HEADER * headers > storedBytesMax)
+                && image.supports(FeatureLevel.THIRD)) {
+            throw BatchCheck.tooLarge(
+                    "split the record, or send fewer headers: it leaves no room for the headers of a bound queue");
+        }
     }
 
     private static @Nullable Subject subject(LogRecord record) {

@@ -160,6 +160,17 @@ final class CopyRouter {
         return new Delayed(late, scheduled, Duration.ofMillis(delayMs));
     }
 
+    /** For a message that can no longer be refused. A day less than the limit allows for the clocks of the nodes. */
+    static BrokerMessage withValidDelay(BrokerMessage message) {
+        long longestMs = DELAY_MAX.minusDays(1).toMillis();
+        if (delayMs(message.headers()) <= longestMs) {
+            return message;
+        }
+        Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
+        headers.put(headers.containsKey(BrokerMessage.DELAY) ? BrokerMessage.DELAY : DELAY, TypedValues.of(longestMs));
+        return message.withHeaders(headers);
+    }
+
     /** The delay becomes negative, so that the message does not wait again when it is passed on. */
     private static BrokerMessage afterDelay(BrokerMessage message, long delayMs) {
         Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());

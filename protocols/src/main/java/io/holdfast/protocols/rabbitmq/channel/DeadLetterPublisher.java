@@ -5,6 +5,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.DeadLetterRoute.Attempts;
@@ -197,6 +198,8 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
             CompletableFuture<PublishOutcome> one = new CompletableFuture<>();
             if (attempts.hasStored(destination)) {
                 one.complete(PublishOutcome.STORED);
+            } else if (isTooLarge(copy)) {
+                one.complete(PublishOutcome.UNFIT);
             } else {
                 List<MessageCopy> due = List.of(attempts.hasTried(destination) ? withoutOverflow(copy) : copy);
                 begun = begun.thenCompose(
@@ -211,6 +214,14 @@ public final class DeadLetterPublisher implements DeadLetterRoute {
         }
         all.thenAccept(outcome::complete);
         return begun;
+    }
+
+    /** Such a letter goes to the dead-letter topic instead. */
+    private boolean isTooLarge(MessageCopy copy) {
+        NodeContext node = parts().node();
+        return copy instanceof MessageCopy.Logged logged
+                && logged.record().sizeInBytes() - NewEntry.GROWTH_BYTES_MAX
+                        > logged.bytesMax(node.state().image(), node.config().limits());
     }
 
     private static String destination(MessageCopy copy) {

@@ -124,7 +124,7 @@ final class LogRelay implements AutoCloseable {
                         ok -> replica.relay().isActive()
                                 ? replica.activate()
                                         .thenCompose(open -> relay(replica)
-                                                .passed(replica.relay().end()))
+                                                .passed(replica.relay().end(), context.left()))
                                 : CompletableFuture.completedFuture(null),
                         node.executor())
                 .thenApply(ok -> AwaitRelayResponse.getDefaultInstance())

@@ -9,18 +9,20 @@ import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.internal.v1.RelayProgress;
 import io.holdfast.node.request.Errors;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Relays the records of one partition to the bound AMQP queues, during one term as its leader. One cursor serves all queues. A queue that is
@@ -49,15 +51,17 @@ final class PartitionRelay {
 
     private final Cursor main = new Cursor();
 
-    /** By the id of the queue's topic. */
+    /** By {@link RelayPass#queueOf}. */
     private final Map<Long, Cursor> lagging = new HashMap<>();
 
-    /** Each completes when the records before its offset are relayed. */
-    private final NavigableMap<Long, CompletableFuture<Void>> waits = new TreeMap<>();
+    private final List<Wait> waits = new ArrayList<>();
 
     private final AtomicBoolean awaitsCommit = new AtomicBoolean();
     private int ticks;
     private boolean isResumed;
+
+    /** Completes when the records before its offset are relayed. */
+    private record Wait(long offset, CompletableFuture<Void> result) {}
 
     private static final class Cursor {
         /** The records before it are finished. */
@@ -67,6 +71,7 @@ final class PartitionRelay {
         boolean isBusy;
         boolean awaitsTick;
         boolean isFull;
+        boolean hasWarned;
 
         /** Goes on with a single record, because those after a refused one can be stored, and would be repeated. */
         void missed(RelayPass.Miss miss) {
@@ -108,15 +113,14 @@ final class PartitionRelay {
         });
     }
 
-    /** Completes when the records before an offset are in all queues that are not full. Fails if the term ends. */
-    CompletableFuture<Void> passed(long offset) {
-        return CompletableFuture.completedFuture(offset)
-                .thenComposeAsync(
-                        end -> {
-                            wake();
-                            return waits.computeIfAbsent(end, absent -> new CompletableFuture<>());
-                        },
-                        thread);
+    /** Completes when the records before an offset are in all queues that are not full. Fails if the term or the time ends. */
+    CompletableFuture<Void> passed(long offset, Duration timeout) {
+        Wait wait = new Wait(offset, new CompletableFuture<>());
+        thread.execute(() -> {
+            waits.add(wait);
+            wake();
+        });
+        return wait.result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private Stream<Cursor> cursors() {
@@ -131,23 +135,16 @@ final class PartitionRelay {
             resume();
             lagging.values().removeIf(cursor -> !cursor.isBusy && !main.isBusy && cursor.offset == main.offset);
             replica.relay().setBlocked(!lagging.isEmpty());
-            advance(
-                    main,
-                    copy -> !(copy instanceof MessageCopy.Logged logged
-                            && lagging.containsKey(logged.topic().getTopicId())));
-            lagging.forEach((topicId, cursor) -> advance(
-                    cursor,
-                    copy -> copy instanceof MessageCopy.Logged logged
-                            && logged.topic().getTopicId() == topicId));
-            Map<Long, CompletableFuture<Void>> passed =
-                    waits.headMap(lowest(cursors().filter(cursor -> !cursor.isFull)), true);
-            passed.values().forEach(wait -> wait.complete(null));
-            passed.clear();
+            advance(main, copy -> !lagging.containsKey(RelayPass.queueOf(copy)));
+            lagging.forEach((queue, cursor) -> advance(cursor, copy -> RelayPass.queueOf(copy) == queue));
+            long passed = lowest(cursors().filter(cursor -> !cursor.isFull));
+            waits.stream().filter(wait -> wait.offset <= passed).forEach(wait -> wait.result.complete(null));
+            waits.removeIf(wait -> wait.result.isDone());
             if (saves) {
                 save();
             }
         } catch (Refusal notLeading) {
-            waits.values().forEach(wait -> wait.completeExceptionally(notLeading));
+            waits.forEach(wait -> wait.result.completeExceptionally(notLeading));
             waits.clear();
         }
     }
@@ -157,11 +154,11 @@ final class PartitionRelay {
         if (!isResumed) {
             RelayProgress stored = replica.relay().progress();
             main.offset = stored.getPassedOffset();
-            stored.getLaggingMap().forEach((topicId, offset) -> {
+            stored.getLaggingMap().forEach((queue, offset) -> {
                 Cursor cursor = new Cursor();
                 cursor.offset = offset;
                 cursor.recordsMax = 1;
-                lagging.put(topicId, cursor);
+                lagging.put(queue, cursor);
             });
             isResumed = true;
         }
@@ -180,9 +177,9 @@ final class PartitionRelay {
             return RelayProgress.getDefaultInstance();
         }
         RelayProgress.Builder progress = RelayProgress.newBuilder().setPassedOffset(main.offset);
-        lagging.forEach((topicId, cursor) -> {
+        lagging.forEach((queue, cursor) -> {
             if (progress.getLaggingCount() < STORED_LAGGING_MAX) {
-                progress.putLagging(topicId, cursor.offset);
+                progress.putLagging(queue, cursor.offset);
             } else {
                 progress.setPassedOffset(Math.min(progress.getPassedOffset(), cursor.offset));
             }
@@ -226,30 +223,40 @@ final class PartitionRelay {
                             if (failure == null) {
                                 ended(cursor, result);
                             } else {
-                                cursor.awaitsTick = true;
-                                LOG.debug(
-                                        "cannot relay the records of {} yet: {}",
-                                        replica.group().group(),
-                                        Errors.refusal(failure).message());
+                                failed(cursor, Errors.refusal(failure));
                             }
                             step(false);
                         },
                         thread);
     }
 
+    private void failed(Cursor cursor, Refusal why) {
+        cursor.awaitsTick = true;
+        boolean warns = !why.isTemporary() && !cursor.hasWarned;
+        cursor.hasWarned |= warns;
+        LOG.atLevel(warns ? Level.WARN : Level.DEBUG)
+                .log(
+                        "cannot relay the records of {} from offset {} yet: {}",
+                        replica.group().group(),
+                        cursor.offset,
+                        why.message());
+    }
+
     private void ended(Cursor cursor, RelayPass.Result result) {
         cursor.offset = result.nextOffset();
         cursor.recordsMax = Math.min(RECORDS_MAX, 2 * cursor.recordsMax);
         cursor.isFull = false;
-        result.misses().forEach((topicId, miss) -> {
-            if (!lagging.containsKey(topicId)) {
+        cursor.hasWarned = false;
+        result.misses().forEach((queue, miss) -> {
+            if (!lagging.containsKey(queue)) {
                 LOG.warn(
-                        "records of {} wait for the bound queue with the topic {}, which {}",
+                        "records of {} from offset {} wait for the bound queue {}, which {}",
                         replica.group().group(),
-                        miss.topic(),
-                        miss.isFull() ? "is full" : "does not take them now");
+                        miss.offset(),
+                        miss.queue(),
+                        miss.why());
             }
-            lagging.computeIfAbsent(topicId, absent -> new Cursor()).missed(miss);
+            lagging.computeIfAbsent(queue, absent -> new Cursor()).missed(miss);
         });
     }
 }

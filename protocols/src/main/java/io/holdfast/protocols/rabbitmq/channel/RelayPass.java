@@ -8,7 +8,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.message.BrokerSession.Published;
+import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.ReplicaRecords;
 import io.holdfast.node.task.FutureSequencer;
@@ -25,13 +25,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** One step of a {@link PartitionRelay}: reads some records, and sends their copies to the bound AMQP queues. */
 final class RelayPass {
-    private static final Logger LOG = LoggerFactory.getLogger(RelayPass.class);
-
     /** Of the copies. A pass takes at least one record. */
     private static final long BYTES_MAX = 1 << 20;
 
@@ -52,10 +49,27 @@ final class RelayPass {
     private long bytesLeft = BYTES_MAX;
     private long firstLeftOut = Long.MAX_VALUE;
 
-    /** The first record that a queue has not taken, but may take later. */
-    record Miss(String topic, long offset, boolean isFull) {}
+    /** Why {@link #firstLeftOut} cannot be sent; null if the pass has only reached its limits. */
+    private @Nullable Refusal obstacle;
 
-    /** @param misses by the id of the queue's topic */
+    /** The first record that a queue has not taken, but may take later. */
+    record Miss(String queue, long offset, PublishOutcome outcome) {
+        /** Whether the queue has refused it. Otherwise the queue has not answered. */
+        boolean isFull() {
+            return outcome != PublishOutcome.FAILED;
+        }
+
+        String why() {
+            return switch (outcome) {
+                case REFUSED, NO_ROOM -> "is full";
+                case READ_ONLY -> "is read-only";
+                case UNFIT -> "refuses the record as too large or invalid";
+                default -> "does not take them now";
+            };
+        }
+    }
+
+    /** @param misses by {@link #queueOf} */
     record Result(long nextOffset, Map<Long, Miss> misses) {}
 
     RelayPass(
@@ -75,11 +89,18 @@ final class RelayPass {
         sequencer = new FutureSequencer(parts.node().executor());
     }
 
+    /** Identifies the queue of a copy: the id of its topic, or the negated id of a temporary queue. */
+    static long queueOf(MessageCopy copy) {
+        return copy instanceof MessageCopy.Logged logged
+                ? logged.topic().getTopicId()
+                : -((MessageCopy.Temporary) copy).queue().getQueueId();
+    }
+
     /**
      * Blocks for the disk.
      *
      * @param ranges of the records that are due; the first begins below {@code until}
-     * @throws Refusal if the records cannot be read, or the node has no memory for the first
+     * @throws Refusal if the records cannot be read, or the first cannot be sent
      */
     CompletableFuture<Result> run(List<RelayRange> ranges, long until) {
         TopicRow topic = image.topic(replica.group().group().topicId());
@@ -97,8 +118,8 @@ final class RelayPass {
                         relay(topic, ahead.element().terms(), record, offset);
                     }
                 });
-        if (firstLeftOut == ranges.get(0).from()) {
-            throw Refusal.of(ErrorReason.ERROR_REASON_OVERLOADED, "too many records are on their way to bound queues");
+        if (obstacle != null && firstLeftOut == ranges.get(0).from()) {
+            throw obstacle;
         }
         Result result = new Result(Math.min(read, firstLeftOut), misses);
         return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).thenApply(ok -> result);
@@ -115,38 +136,38 @@ final class RelayPass {
                 RecordSubjects.without(record),
                 topic.getName(),
                 LiveMessage.Origin.LOG);
-        CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
+        List<MessageCopy> copies;
         try {
-            List<MessageCopy> copies =
-                    copies(message, terms).stream().filter(isWanted).toList();
-            if (copies.isEmpty()) {
-                return;
-            }
-            long bytes = MessageSizes.bytes(record, copies.size());
-            if (!memory.tryTake(bytes)) {
-                bytesLeft = 0;
-                firstLeftOut = offset;
-                return;
-            }
-            bytesLeft -= MessageSizes.bytes(record) * copies.size();
-            for (MessageCopy copy : copies) {
-                all = all.thenCombine(send(copy, offset), PublishOutcome::and);
-            }
-            all = all.whenComplete((outcome, failure) -> memory.release(bytes));
+            copies = copies(message, terms).stream().filter(isWanted).toList();
         } catch (Refusal invalid) {
-            all = CompletableFuture.completedFuture(PublishOutcome.UNFIT);
+            stopAt(offset, invalid);
+            return;
         }
+        if (copies.isEmpty()) {
+            return;
+        }
+        long bytes = MessageSizes.bytes(record, copies.size());
+        if (!memory.tryTake(bytes)) {
+            stopAt(
+                    offset,
+                    Refusal.of(
+                            ErrorReason.ERROR_REASON_OVERLOADED, "too many records are on their way to bound queues"));
+            return;
+        }
+        bytesLeft -= MessageSizes.bytes(record) * copies.size();
         recordsLeft--;
-        sent.add(all.thenAccept(outcome -> {
-            parts.metrics().fromSubject(outcome);
-            if (outcome == PublishOutcome.UNFIT) {
-                LOG.warn(
-                        "a bound queue cannot take the record {}/{}@{}, which is too large or invalid for it: read it from its topic",
-                        topic.getName(),
-                        replica.group().group().partition(),
-                        offset);
-            }
-        }));
+        CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
+        for (MessageCopy copy : copies) {
+            all = all.thenCombine(send(copy, offset), PublishOutcome::and);
+        }
+        sent.add(
+                all.whenComplete((outcome, failure) -> memory.release(bytes)).thenAccept(parts.metrics()::fromSubject));
+    }
+
+    private void stopAt(long offset, Refusal why) {
+        bytesLeft = 0;
+        firstLeftOut = offset;
+        obstacle = why;
     }
 
     /** Routes again if a route was removed meanwhile, because the search may have missed it. */
@@ -165,23 +186,34 @@ final class RelayPass {
         }
     }
 
-    /** A copy for a logged queue that is full or silent is no dead letter and no loss: a later pass repeats it. */
+    /** A copy that its queue does not take is no loss: a later pass repeats it. */
     private CompletableFuture<PublishOutcome> send(MessageCopy copy, long offset) {
-        if (!(copy instanceof MessageCopy.Logged logged)) {
-            return copySender.send(sequencer, List.of(copy));
-        }
-        return copySender.send(sequencer, List.of(logged.withoutOverflow())).thenApply(outcome -> {
-            if (outcome.published != Published.NOT_STORED || outcome == PublishOutcome.UNFIT) {
+        MessageCopy repeatable = copy instanceof MessageCopy.Logged logged ? logged.withoutOverflow() : copy;
+        return copySender.send(sequencer, List.of(repeatable)).thenApply(outcome -> {
+            if (outcome == PublishOutcome.STORED || outcome == PublishOutcome.GONE || isDeadLetter(copy, outcome)) {
                 return outcome;
             }
             misses.merge(
-                    logged.topic().getTopicId(),
-                    new Miss(
-                            logged.topic().getName(),
-                            offset,
-                            outcome == PublishOutcome.NO_ROOM || outcome == PublishOutcome.READ_ONLY),
+                    queueOf(copy),
+                    new Miss(name(copy), offset, outcome),
                     (one, other) -> one.offset < other.offset ? one : other);
             return PublishOutcome.GONE;
         });
+    }
+
+    /** A temporary queue applies its {@code x-overflow} itself, and would make a further dead letter of each repetition. */
+    private static boolean isDeadLetter(MessageCopy copy, PublishOutcome outcome) {
+        if (outcome != PublishOutcome.REFUSED || !(copy instanceof MessageCopy.Temporary temporary)) {
+            return false;
+        }
+        QueueSettings settings = QueueSettings.of(temporary.queue().getDeclaration());
+        return settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
+                && settings.deadLetterExchange() != null;
+    }
+
+    private static String name(MessageCopy copy) {
+        return copy instanceof MessageCopy.Logged logged
+                ? logged.topic().getName()
+                : ((MessageCopy.Temporary) copy).queue().getDeclaration().getName();
     }
 }

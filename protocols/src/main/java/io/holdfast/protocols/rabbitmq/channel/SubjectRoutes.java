@@ -85,6 +85,9 @@ final class SubjectRoutes {
         if (isSecured && live.origin() != LiveMessage.Origin.PUBLISHER) { // the log does not say who has written it
             message = message.withProperties(message.properties().with(MessageProperty.USER_ID, null));
         }
+        if (live.origin() == LiveMessage.Origin.LOG && !match.route.delayed().isEmpty()) {
+            message = CopyRouter.withValidDelay(message);
+        }
         List<MessageCopy> made = copies.make(message, match.route).copies();
         made.removeIf(copy -> copy instanceof MessageCopy.Logged logged
                 && logged.topic().getName().equals(live.home()));
