@@ -31,12 +31,21 @@ import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.internal.v1.RelayCut;
+import io.holdfast.record.RecordBatch;
+import io.holdfast.record.RecordHeader;
 import io.nats.client.Connection;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.api.DiscardPolicy;
+import io.nats.client.api.StreamConfiguration;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders.ConnectBuilder;
 import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -593,6 +602,127 @@ class DurableDestinationsIT {
         assertThat(arrived).containsExactlyInAnyOrder("tick.a=0", "tick.a=1", "tick.a=2", "tick.a=3");
         awaitRelayed("ticks");
         assertThat(drain("quick")).as("repeated for the full queue").isEmpty();
+    }
+
+    @Test
+    void shouldRelayARecordThatIsLargerThanItsQueueTakesFromClients() throws Exception {
+        bind("tiny", "bulky.#", Map.of());
+        client.topics().update("tiny", config -> config.maxMessageBytes(1_000));
+        client.topics()
+                .create(
+                        "bulky",
+                        TopicConfig.builder().subjects(List.of("bulky.>")).build());
+        String value = "x".repeat(100_000);
+
+        try (Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of("bulky", null, value.getBytes(UTF_8))
+                            .withSubject("bulky.a"))
+                    .join();
+            producer.send(record("bulky", "bulky.a", 2)).join();
+        }
+
+        assertThat(next("tiny").length()).isEqualTo(("bulky.a=" + value).length());
+        assertThat(next("tiny")).isEqualTo("bulky.a=2");
+    }
+
+    @Test
+    void shouldRefuseOrRelayARecordWhoseHeadersNoQueueTakes() throws Exception {
+        bind("strict", "odd.#", Map.of());
+        client.topics()
+                .create("odd", TopicConfig.builder().subjects(List.of("odd.>")).build());
+        ProducerRecord crowded = new ProducerRecord(
+                "odd",
+                null,
+                null,
+                null,
+                Collections.nCopies(RecordBatch.HEADERS_MAX - 1, new RecordHeader("h", null)),
+                0);
+        ProducerRecord late = new ProducerRecord(
+                "odd",
+                null,
+                null,
+                null,
+                List.of(new RecordHeader("holdfast-delay-ms", "99999999999".getBytes(UTF_8))),
+                0);
+
+        try (Producer producer = client.newProducer()) {
+            producer.send(late.withSubject("odd.a")).join();
+            assertThatThrownBy(() -> producer.send(crowded.withSubject("odd.a")).join())
+                    .hasMessageContaining("no room for the headers of a bound queue");
+        }
+
+        awaitRelayed("odd");
+        assertThat(client.schedules().list("strict", "", 1).totalRecords()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldKeepRecordsForAFullTemporaryQueue() throws Exception {
+        client.topics()
+                .create(
+                        "brief",
+                        TopicConfig.builder().subjects(List.of("brief.>")).build());
+        String queue = channel.queueDeclare("", false, true, true, ROOM_FOR_ONE).getQueue();
+        channel.queueBind(queue, SUBJECTS, "brief.#");
+        bind("lasting", "brief.#", Map.of());
+        try (Producer producer = client.newProducer()) {
+            for (int i = 0; i < 3; i++) {
+                producer.send(record("brief", "brief.a", i)).join();
+                assertThat(next("lasting")).isEqualTo("brief.a=" + i);
+            }
+        }
+
+        Set<String> arrived = new LinkedHashSet<>();
+        while (arrived.size() < 3) {
+            arrived.add(next(queue));
+        }
+        assertThat(arrived).containsExactly("brief.a=0", "brief.a=1", "brief.a=2");
+    }
+
+    @Test
+    void shouldKeepAWillOfQos0ForAFullQueue() throws Exception {
+        bind("mourners", "gone.#", ROOM_FOR_ONE);
+        bind("witnesses", "gone.#", Map.of());
+        confirm(SUBJECTS, "gone.a", null, "first");
+
+        new Device(
+                        cluster.mqttAddress(1),
+                        Device.withWill(Device.named("gone", 0), "gone/a", "will", 0)
+                                .willQoS(MqttQoS.AT_MOST_ONCE))
+                .accepted()
+                .close();
+
+        assertThat(List.of(next("witnesses"), next("witnesses"))).containsExactly("gone.a=first", "gone.a=will");
+        assertThat(List.of(next("mourners"), next("mourners"))).containsExactly("gone.a=first", "gone.a=will");
+    }
+
+    @Test
+    void shouldKeepAWillForAFullStreamAndRefuseOneThatCannotFit() throws Exception {
+        JetStreamManagement streams = nats.connect(cluster.natsAddress(1))
+                .jetStreamManagement(
+                        JetStreamOptions.builder().requestTimeout(PATIENCE).build());
+        streams.addStream(StreamConfiguration.builder()
+                .name("wills")
+                .subjects("wills.>")
+                .maxMessages(1)
+                .discardPolicy(DiscardPolicy.New)
+                .maximumMessageSize(100)
+                .build());
+        streams.jetStream().publish("wills.a", new byte[1]);
+        ConnectBuilder large = Device.withWill(Device.named("large", 0), "wills/b", "x".repeat(200), 0);
+        try (Device refused = new Device(cluster.mqttAddress(1), large)) {
+            assertThatThrownBy(refused::accepted).hasMessageContaining("CONNACK");
+        }
+
+        ConnectBuilder small = Device.withWill(Device.named("heir", 0), "wills/b", "will", 0);
+        new Device(cluster.mqttAddress(1), small).accepted().close();
+        try (Device second = device("heir")) {
+            assertThat(second.tryToPublish("wills/b=early", false, MqttProperties.NO_PROPERTIES))
+                    .isEqualTo(0x97);
+            second.subscribe("wills/b", 1);
+            streams.purgeStream("wills");
+
+            assertThat(second.next().text()).isEqualTo("wills/b=will");
+        }
     }
 
     @Test

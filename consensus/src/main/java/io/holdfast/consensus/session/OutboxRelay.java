@@ -62,6 +62,8 @@ final class OutboxRelay {
         /** By message, until it is in a shipment. */
         final Map<Long, CompletableFuture<@Nullable TopicRow>> homes = new HashMap<>();
 
+        final PostponedWills postponed = new PostponedWills();
+
         boolean isWritingPlan;
 
         Term(long number) {
@@ -75,6 +77,7 @@ final class OutboxRelay {
             homes.keySet().retainAll(numbers);
             contents.shipments.keySet().forEach(shipment -> numbers.addAll(shipment.getMessagesList()));
             suspects.retainAll(numbers);
+            postponed.keepOnly(numbers);
         }
     }
 
@@ -132,6 +135,10 @@ final class OutboxRelay {
         });
         List<SessionStep> steps = new ArrayList<>();
         for (OutboxRow message : contents.waiting) {
+            if (term.postponed.waits(message.getNumber(), nowNanos)) {
+                plan.postpone(message);
+                continue;
+            }
             if (message.getMessage().getRetainOnce() && isRetained(term, message, plan)) {
                 steps.add(SessionStep.newBuilder()
                         .setRetained(message.getNumber())
@@ -207,6 +214,10 @@ final class OutboxRelay {
                 plan.holdBack(message);
                 return true;
             }
+            if (postpone(term, message, 0, refusal)) {
+                plan.postpone(message);
+                return true;
+            }
             refused(message, refusal);
             return false;
         }
@@ -233,7 +244,10 @@ final class OutboxRelay {
     }
 
     private void send(Term term, Shipment shipment, List<OutboxRow> messages) {
-        new ShipmentSender(parts, term.number, shipment, messages, term.unsent.remove(shipment.getNumber()))
+        List<OutboxRow> timed = messages.stream()
+                .map(message -> term.postponed.needsNewTime(message.getNumber()) ? withoutTime(message) : message)
+                .toList();
+        new ShipmentSender(parts, term.number, shipment, timed, term.unsent.remove(shipment.getNumber()))
                 .start()
                 .thenComposeAsync(result -> end(term, shipment, messages, result), thread)
                 .whenCompleteAsync(
@@ -246,12 +260,21 @@ final class OutboxRelay {
                         thread);
     }
 
+    private static OutboxRow withoutTime(OutboxRow message) {
+        OutboxRow.Builder changed = message.toBuilder();
+        changed.getMessageBuilder().getRecordBuilder().clearEventTime();
+        return changed.build();
+    }
+
     private CompletableFuture<SessionStepResult> end(
             Term term, Shipment shipment, List<OutboxRow> messages, ShipmentSender.Result result) {
         Refusal refusal = result.refusal();
+        ShipmentOutcome outcome = result.outcome();
         if (refusal == null) {
             shipment.getMessagesList().forEach(term.suspects::remove);
-        } else if (result.outcome() == ShipmentOutcome.SHIPMENT_OUTCOME_RETURNED) {
+        } else if (outcome == ShipmentOutcome.SHIPMENT_OUTCOME_RETURNED
+                || postpone(term, messages.get(0), shipment.getTopicId(), refusal)) {
+            outcome = ShipmentOutcome.SHIPMENT_OUTCOME_RETURNED;
             term.suspects.addAll(shipment.getMessagesList());
         } else {
             messages.forEach(message -> refused(message, refusal));
@@ -259,9 +282,25 @@ final class OutboxRelay {
         return shard.submit(SessionStep.newBuilder()
                 .setShipped(ShipmentEnd.newBuilder()
                         .setNumber(shipment.getNumber())
-                        .setOutcome(result.outcome())
+                        .setOutcome(outcome)
                         .setTerm(term.number))
                 .build());
+    }
+
+    /** Returns whether a refused message stays in the outbox. Only a will does, because no client could send it again. */
+    private boolean postpone(Term term, OutboxRow message, long topicId, Refusal refusal) {
+        if (message.getPacketId() != 0 || !PostponedWills.mayWait(refusal)) {
+            return false;
+        }
+        if (term.postponed.add(
+                message.getNumber(), topicId, refusal, parts.timer().nanoTime())) {
+            LOG.warn("a will to {} waits: {}", message.getMessage().getRecord().getSubject(), refusal.message());
+        }
+        waits.refusing(
+                message.getNumber(),
+                Refusal.of(
+                        refusal.reason(), "the client's will to this name must be stored first: " + refusal.message()));
+        return true;
     }
 
     private void refused(OutboxRow message, Refusal refusal) {

@@ -54,7 +54,7 @@ final class OutboxWaits {
         return wait.result;
     }
 
-    /** Call before the refusal is written. */
+    /** Call before the refusal is written. A will stays in the outbox, and its callers get the refusal until it has left. */
     void refusing(long message, Refusal why) {
         reasons.put(message, why);
     }
@@ -84,6 +84,10 @@ final class OutboxWaits {
         Map<Long, Optional<Refusal>> results = new HashMap<>();
         Map<String, Optional<SessionRow>> rows = new HashMap<>();
         for (AwaitedMessage message : messages) {
+            if (message.getPacketId() == 0 && table.outbox.has(message.getNumber())) {
+                Optional.ofNullable(reasons.getIfPresent(table.outbox.firstWillLike(message.getNumber())))
+                        .ifPresent(why -> results.put(message.getNumber(), Optional.of(why)));
+            }
             // A former leader may not know the message yet.
             if (message.getNumber() > table.lastNumber() || table.outbox.has(message.getNumber())) {
                 continue;

@@ -134,7 +134,7 @@ public final class SessionCoordinator {
     /**
      * Waits until one of the messages has left the outbox, for at most a second.
      *
-     * @return those that have left, by number, each with its refusal unless it is published
+     * @return those that have left, by number, each with its refusal unless it is published. Also the wills that wait after a refusal
      */
     public CompletableFuture<Map<Long, Optional<Refusal>>> await(List<AwaitedMessage> messages) {
         return waits.await(messages);

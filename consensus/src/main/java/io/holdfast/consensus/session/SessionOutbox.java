@@ -106,14 +106,27 @@ final class SessionOutbox {
         return wills.containsKey(clientId) ? wills.get(clientId).last() : 0;
     }
 
+    /** The number of the first will with the client and the subject of this one. */
+    long firstWillLike(long number) {
+        String clientId = Objects.requireNonNull(messages.get(number)).getClientId();
+        return wills.get(clientId).stream()
+                .filter(other -> subject(other).equals(subject(number)))
+                .findFirst()
+                .orElse(number);
+    }
+
+    private String subject(long number) {
+        return Objects.requireNonNull(messages.get(number))
+                .getMessage()
+                .getRecord()
+                .getSubject();
+    }
+
     /** The last will of a client for each subject. */
     Collection<WaitingWill> willsOf(String clientId) {
         Map<String, WaitingWill> bySubject = new HashMap<>();
         for (long number : wills.get(clientId)) {
-            String subject = Objects.requireNonNull(messages.get(number))
-                    .getMessage()
-                    .getRecord()
-                    .getSubject();
+            String subject = subject(number);
             bySubject.put(
                     subject,
                     WaitingWill.newBuilder()

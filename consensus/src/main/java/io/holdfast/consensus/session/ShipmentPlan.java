@@ -30,6 +30,9 @@ final class ShipmentPlan {
     private final Set<Place> closed = new HashSet<>();
     /** Subjects that have an earlier message outside this plan. */
     private final Set<String> held = new HashSet<>();
+    /** Client ids and subjects of the wills that wait for another attempt. */
+    private final Set<List<String>> postponed = new HashSet<>();
+
     /** Those of shipments that have been under way for too long. */
     private final Set<Place> stuckPlaces = new HashSet<>();
 
@@ -73,11 +76,16 @@ final class ShipmentPlan {
     }
 
     boolean isHeldBack(OutboxRow message) {
-        return held.contains(subject(message));
+        return held.contains(subject(message)) || postponed.contains(List.of(message.getClientId(), subject(message)));
     }
 
     void holdBack(OutboxRow message) {
         held.add(subject(message));
+    }
+
+    /** Holds back only the messages of the same client. Other clients must get their own answers from the topic. */
+    void postpone(OutboxRow will) {
+        postponed.add(List.of(will.getClientId(), subject(will)));
     }
 
     /**

@@ -30,7 +30,7 @@ public final class IncomingRecord {
     /** The first header of each reserved name, other than the subject. */
     private Map<String, ByteString> reserved = Map.of();
 
-    private IncomingRecord(int offsetDelta, LogRecord record, String topic) {
+    IncomingRecord(int offsetDelta, LogRecord record, String topic) {
         this.offsetDelta = offsetDelta;
         subject = Objects.requireNonNull(RecordSubjects.of(record, topic), "the name of a stream is a subject");
         bytes = (int) record.sizeInBytes();

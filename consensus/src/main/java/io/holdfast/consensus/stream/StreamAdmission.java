@@ -50,7 +50,7 @@ final class StreamAdmission {
         }
         boolean needsState = isConditional || config.getRejectWhenFull() || config.getRejectWhenSubjectFull();
         for (IncomingRecord record : incoming) {
-            StreamRefusal refusal = checkForm(record);
+            StreamRefusal refusal = checkForm(config, record);
             if (refusal == null && needsState) {
                 refusal = checkNext(record);
             }
@@ -61,7 +61,7 @@ final class StreamAdmission {
         return null;
     }
 
-    private @Nullable StreamRefusal checkForm(IncomingRecord record) {
+    static @Nullable StreamRefusal checkForm(StreamConfig config, IncomingRecord record) {
         if (exceeds(record.ownBytes, config.getRecordBytesMax())
                 || (exceeds(record.bytes, config.getBytesMax()) && !config.getRejectWhenFull())) {
             return refusal(StreamViolation.STREAM_VIOLATION_RECORD_SIZE);
@@ -129,7 +129,7 @@ final class StreamAdmission {
         return limit > 0 && amount > limit;
     }
 
-    private static StreamRefusal refusal(StreamViolation violation) {
+    static StreamRefusal refusal(StreamViolation violation) {
         return refusal(violation, "");
     }
 

@@ -5,7 +5,9 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.StreamRefusal;
 import io.holdfast.internal.v1.StreamViolation;
 import io.holdfast.record.HeaderNames;
+import io.holdfast.record.LogRecord;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.StreamConfig;
 import java.util.Map;
 
 /** Tells clients why a stream has refused their batch. */
@@ -18,6 +20,16 @@ public final class StreamRefusals {
                 reason(refusal.getViolation()),
                 text(refusal),
                 Map.of(Refusal.STREAM_RULE, rule, Refusal.ACTUAL, refusal.getActual()));
+    }
+
+    /** @throws Refusal if a stream with these settings refuses the record, whatever it contains */
+    public static void checkPossible(String topic, StreamConfig config, LogRecord record) {
+        StreamRefusal refusal = config.getSealed()
+                ? StreamAdmission.refusal(StreamViolation.STREAM_VIOLATION_SEALED)
+                : StreamAdmission.checkForm(config, new IncomingRecord(0, record, topic));
+        if (refusal != null) {
+            throw of(refusal);
+        }
     }
 
     static ErrorReason reason(StreamViolation violation) {

@@ -4,6 +4,8 @@ import static io.holdfast.internal.v1.SessionVerdict.SESSION_VERDICT_DONE;
 import static io.holdfast.internal.v1.SessionVerdict.SESSION_VERDICT_OUTBOX_FULL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.Refusal;
+import io.holdfast.internal.v1.AwaitedMessage;
 import io.holdfast.internal.v1.SessionAnswer;
 import io.holdfast.internal.v1.SessionOperation;
 import io.holdfast.internal.v1.SessionStep;
@@ -12,9 +14,12 @@ import io.holdfast.internal.v1.SessionVerdict;
 import io.holdfast.internal.v1.StoredWill;
 import io.holdfast.internal.v1.WriteSessionsResponse;
 import io.holdfast.storage.state.StateTables;
+import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +111,39 @@ class OutboxRelayTest {
 
         assertThat(topic.stored.get("a")).containsExactly("1", "gone");
         assertThat(topic.retained).containsExactly("gone");
+    }
+
+    @Test
+    void shouldKeepWillsInOrderUntilTheirTopicHasRoom() {
+        topic.isFull = true;
+        for (String value : List.of("first", "second")) {
+            run(Steps.of("b", 0).setClaim(Steps.claim(600).setForce(true).setWill(Steps.will("b", value, 0))));
+        }
+        long last =
+                run(Steps.of("b", 0).setClaim(Steps.claim(600).setForce(true))).getMessage();
+        pass(5);
+
+        CompletableFuture<Map<Long, Optional<Refusal>>> answer = shard.call(leader -> leader.await(List.of(
+                AwaitedMessage.newBuilder().setNumber(last).setClientId("b").build())));
+        pass(1);
+        assertThat(answer.join().get(last)).map(Refusal::reason).contains(ErrorReason.ERROR_REASON_TOPIC_FULL);
+
+        topic.isFull = false;
+        pass(3);
+        assertThat(topic.stored.get("b")).containsExactly("first", "second");
+    }
+
+    @Test
+    void shouldLetOtherClientsPassAWillThatWaits() {
+        for (String value : List.of("refused!", "taken")) {
+            run(Steps.of(value, 0).setClaim(Steps.claim(600).setWill(Steps.will("b", value, 0))));
+            connect(value);
+        }
+        receive("b", connect("b"), 1, "message");
+        pass(3);
+
+        assertThat(topic.stored.get("b")).containsExactly("taken", "message");
+        assertThat(shard.table().outbox.count()).isEqualTo(1);
     }
 
     private long connect(String clientId) {

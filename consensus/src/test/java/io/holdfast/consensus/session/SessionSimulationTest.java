@@ -43,7 +43,6 @@ class SessionSimulationTest {
                 .mapToObj(i -> new SimulatedDevice("device" + i, 25, world, shard))
                 .toList();
         devices.forEach(SimulatedDevice::connect);
-        // A full topic refuses wills too.
         boolean mayBeFull = seed % 2 == 0;
 
         for (int tick = 0; tick < 150; tick++) {
@@ -73,8 +72,8 @@ class SessionSimulationTest {
             assertThat(topic.stored.get(device.id)).isNotEmpty().containsExactlyElementsOf(device.acknowledged);
             if (!mayBeFull) {
                 assertThat(device.acknowledged).as("all but the four bad ones").hasSize(21);
-                assertThat(topic.stored.get("wills")).containsAll(device.wills);
             }
+            assertThat(topic.stored.get("wills")).containsAll(device.wills);
         }
         assertThat(topic.stored.get("wills")).doesNotHaveDuplicates();
         assertThat(topic.announced).isEqualTo(Set.copyOf(topic.stored.values()));

@@ -2,6 +2,7 @@ package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.stream.StreamRefusals;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.MessageLimits;
@@ -67,6 +68,15 @@ public final class DurableMessages {
         MessageLimits limits =
                 MessageLimits.of(fallback.getConfig(), router.node.config().limits());
         return new Destination(fallback, limits.recordBytes(), null).check(stored);
+    }
+
+    /** As {@link #check}, for a message whose sender will not learn the result. It also applies the fixed rules of a stream. */
+    public void checkForLater(Subject subject, LogRecord stored) {
+        check(subject, stored);
+        TopicRow home = destinations.of(subject).home();
+        if (home != null && home.getConfig().hasStream()) {
+            StreamRefusals.checkPossible(home.getName(), home.getConfig().getStream(), stored);
+        }
     }
 
     /** Counts a checked message for the rate limits of the user. */

@@ -55,21 +55,24 @@ public final class OutboxHomes implements MessageHomes {
         return RecordConversion.toApi(PublishHeaders.toStored(publication, clientId));
     }
 
-    /** A will is checked again and retained here. {@link SessionPublisher} has done both for any other message. */
+    /** The permission for a will is checked again here, and the will is retained. {@link SessionPublisher} has done both for any other message. */
     @Override
     public CompletableFuture<@Nullable TopicRow> home(SessionMessage message) {
         Subject subject = Subject.parse(message.getRecord().getSubject());
         if (!message.hasWillUser()) {
-            return topic(subject, message.getQos());
+            return topic(subject, message.getQos() > 0);
         }
         LogRecord stored = stored(message);
-        boolean mayStore = publishing.check(contextOf(message.getWillUser()), subject, stored, message.getRetain());
+        boolean mayStore = publishing.checkPermission(contextOf(message.getWillUser()), subject, message.getRetain());
         CompletableFuture<Void> retained = message.getRetain() ? retainWill(subject, stored, message.getEpoch()) : DONE;
-        return retained.thenCompose(ok -> topic(subject, mayStore ? message.getQos() : 0));
+        // Only the relay can wait for a full queue, and it needs the will in a topic.
+        boolean needsTopic =
+                mayStore && (message.getQos() > 0 || publishing.queues().route(live(message, null)) != null);
+        return retained.thenCompose(ok -> topic(subject, needsTopic));
     }
 
-    private CompletableFuture<@Nullable TopicRow> topic(Subject subject, int qos) {
-        if (qos > 0) {
+    private CompletableFuture<@Nullable TopicRow> topic(Subject subject, boolean needsTopic) {
+        if (needsTopic) {
             return publishing.topicOf(subject).<@Nullable TopicRow>thenApply(topic -> topic);
         }
         Home home = node.state().image().homes().of(subject);
@@ -82,7 +85,7 @@ public final class OutboxHomes implements MessageHomes {
                 caller, "", node.ownRequest().callerDeadlineNanos(), false, false, new CompletableFuture<>());
     }
 
-    /** A will for which there is no room is still published. */
+    /** A will above the limits for retained messages is still published. */
     private CompletableFuture<Void> retainWill(Subject subject, LogRecord stored, long epoch) {
         String clientId = Objects.requireNonNullElse(PublishHeaders.clientId(stored), "");
         return publishing
@@ -90,8 +93,7 @@ public final class OutboxHomes implements MessageHomes {
                 .exceptionally(failure -> {
                     Refusal refusal = Errors.refusal(failure);
                     return switch (refusal.reason()) {
-                        case ERROR_REASON_QUOTA_EXCEEDED, ERROR_REASON_DISK_FULL, ERROR_REASON_RECORD_TOO_LARGE ->
-                            publishing.lost(refusal);
+                        case ERROR_REASON_QUOTA_EXCEEDED, ERROR_REASON_RECORD_TOO_LARGE -> publishing.lost(refusal);
                         default -> throw refusal;
                     };
                 });
@@ -99,19 +101,23 @@ public final class OutboxHomes implements MessageHomes {
 
     @Override
     public CompletableFuture<Void> published(SessionMessage message, @Nullable StoredAt at) {
-        LogRecord stored = stored(message);
-        LiveMessage live = new LiveMessage(
-                Subject.parse(message.getRecord().getSubject()),
-                RecordSubjects.replyTo(stored.headers()),
-                RecordSubjects.without(stored),
-                at == null ? null : at.getTopic(),
-                Origin.PUBLISHER);
+        LiveMessage live = live(message, at);
         CompletableFuture<Void> delivered = deliver(live, at);
         boolean isRelayed = at != null && node.state().image().supports(FeatureLevel.THIRD);
         Routed routed = isRelayed ? null : publishing.queues().route(live);
         return routed == null
                 ? delivered
                 : CompletableFuture.allOf(delivered, publishing.queues().open().send(routed));
+    }
+
+    private static LiveMessage live(SessionMessage message, @Nullable StoredAt at) {
+        LogRecord stored = stored(message);
+        return new LiveMessage(
+                Subject.parse(message.getRecord().getSubject()),
+                RecordSubjects.replyTo(stored.headers()),
+                RecordSubjects.without(stored),
+                at == null ? null : at.getTopic(),
+                Origin.PUBLISHER);
     }
 
     /** It waits for the other nodes, because the client's next message can reach them by another link. */

@@ -42,19 +42,20 @@ public final class PublishContext {
         return new SessionPublisher(this, session, listener, owned, request.repeatsRefused());
     }
 
-    /** Throws a refusal if the client may not publish the will, or it is too large. */
+    /** Throws a refusal if the client may not publish the will, or its topic could not store it even with free room. */
     public void checkWill(RequestContext context, String clientId, Will will) {
-        check(
-                context,
-                will.publication().message().subject(),
-                PublishHeaders.toStored(will.publication(), clientId),
-                will.publication().retain());
+        Subject subject = will.publication().message().subject();
+        LogRecord stored = PublishHeaders.toStored(will.publication(), clientId);
+        try (RouterSession session = router.open(() -> context, RouterSession.Listener.NONE)) {
+            session.kept().checkForLater(subject, stored);
+            checkRetain(session, subject, will.publication().retain());
+        }
     }
 
-    /** Returns whether the message may be stored. */
-    boolean check(RequestContext context, Subject subject, LogRecord stored, boolean retain) {
+    /** Throws a refusal if the user has lost the permission for a will. Returns whether the will may be stored. */
+    boolean checkPermission(RequestContext context, Subject subject, boolean retain) {
         try (RouterSession session = router.open(() -> context, RouterSession.Listener.NONE)) {
-            session.kept().check(subject, stored);
+            session.kept().hasHome(subject);
             checkRetain(session, subject, retain);
             return !session.isOnlyLive(subject);
         }

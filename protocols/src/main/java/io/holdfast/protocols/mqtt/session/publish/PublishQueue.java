@@ -62,8 +62,29 @@ final class PublishQueue {
             int messageBytes,
             CompletableFuture<?> ready,
             Supplier<CompletableFuture<Void>> step) {
-        Supplier<CompletableFuture<?>> inTurn = Suppliers.memoize(
-                () -> interruption == null ? CompletableFuture.allOf(ready, subjectOrder.await(subject, qos)) : ready);
+        return add(subject, qos, messageBytes, ready, () -> subjectOrder.await(subject, qos), step);
+    }
+
+    /** For a message that needs no step. It does not get the refusal of a will, because it may be the duplicate of a stored one. */
+    CompletableFuture<Void> addResult(Subject subject, Qos qos, CompletableFuture<Void> result) {
+        return add(
+                subject,
+                qos,
+                0,
+                DONE,
+                () -> subjectOrder.await(subject, qos).exceptionally(ofWill -> null),
+                () -> result);
+    }
+
+    private CompletableFuture<Void> add(
+            Subject subject,
+            Qos qos,
+            int messageBytes,
+            CompletableFuture<?> ready,
+            Supplier<CompletableFuture<Void>> turn,
+            Supplier<CompletableFuture<Void>> step) {
+        Supplier<CompletableFuture<?>> inTurn =
+                Suppliers.memoize(() -> interruption == null ? CompletableFuture.allOf(ready, turn.get()) : ready);
         return enqueue(messageBytes, inTurn, () -> {
             CompletableFuture<Void> result = take(inTurn.get(), step).whenComplete((ok, failure) -> {
                 if (failure != null) {

@@ -130,7 +130,7 @@ public final class SessionPublisher {
 
     /** Later messages do not overtake one that needs no step: it is refused, or a duplicate whose first copy may still wait. */
     public CompletableFuture<Void> await(Publication publication, CompletableFuture<Void> result) {
-        return queue.add(publication.message().subject(), publication.qos(), 0, DONE, () -> result);
+        return queue.addResult(publication.message().subject(), publication.qos(), result);
     }
 
     private int admit(Subject subject, LogRecord stored) {

@@ -3,7 +3,6 @@ package io.holdfast.protocols.mqtt.session.publish;
 import io.holdfast.protocols.mqtt.session.client.Qos;
 import io.holdfast.subject.Subject;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +19,9 @@ final class SubjectOrder {
     /** A power of two. Subjects with the same bit only wait without need. */
     private static final int LIVE_BITS = 1024;
 
+    /** Until they are published. Any thread removes one. */
     private final Map<Subject, Supplier<CompletableFuture<Void>>> wills;
+
     private final Supplier<CompletableFuture<Void>> liveDelivered;
 
     /** The last message of each subject, until it is stored. Any thread removes one. */
@@ -39,7 +40,7 @@ final class SubjectOrder {
      */
     SubjectOrder(
             Map<Subject, Supplier<CompletableFuture<Void>>> wills, Supplier<CompletableFuture<Void>> liveDelivered) {
-        this.wills = new HashMap<>(wills);
+        this.wills = new ConcurrentHashMap<>(wills);
         this.liveDelivered = liveDelivered;
     }
 
@@ -48,11 +49,11 @@ final class SubjectOrder {
         return (storing.isEmpty() && wills.isEmpty()) || !(storing.containsKey(subject) || wills.containsKey(subject));
     }
 
-    /** Completes when the next message can begin. No other one may begin before. */
+    /** Completes when the next message can begin. No other one may begin before. Fails while the topic does not take an earlier will. */
     CompletableFuture<Void> await(Subject subject, Qos qos) {
-        Supplier<CompletableFuture<Void>> will = wills.remove(subject);
+        Supplier<CompletableFuture<Void>> will = wills.get(subject);
         if (will != null) {
-            return will.get();
+            return will.get().thenRun(() -> wills.remove(subject));
         }
         Storing last = storing.get(subject);
         CompletableFuture<Void> stored = last == null || last.qos == qos ? DONE : last.ended;

@@ -16,7 +16,7 @@ public interface MessageHomes {
 
     /**
      * Completes with the topic that stores a message, or with null if none does. Called before each shipment of the message. A refusal that
-     * is not temporary drops the message.
+     * is not temporary drops a message of QoS 2. Most refusals only postpone a will.
      */
     CompletableFuture<@Nullable TopicRow> home(SessionMessage message);
 

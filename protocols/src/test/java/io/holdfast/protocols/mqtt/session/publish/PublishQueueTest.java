@@ -95,6 +95,18 @@ class PublishQueueTest {
     }
 
     @Test
+    void shouldRefuseEachNewMessageBehindARefusedWillButNoDuplicate() {
+        will.completeExceptionally(Refusal.of(ErrorReason.ERROR_REASON_TOPIC_FULL, "full"));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(queue.add(OF_WILL, Qos.AT_LEAST_ONCE, 1, DONE, () -> DONE))
+                    .isCompletedExceptionally();
+        }
+        assertThat(queue.addResult(OF_WILL, Qos.EXACTLY_ONCE, DONE)).isCompletedWithValue(null);
+        assertThat(addRepeatable("other", DONE)).isCompletedWithValue(null);
+    }
+
+    @Test
     void shouldStoreAMessageWhenOtherNodesHaveTheLiveOneBeforeIt() {
         queue.tryPass(A);
         addRepeatable("stored", DONE);
