@@ -220,6 +220,43 @@ class JetStreamIT {
         assertThat(user.call("CONSUMER.NAMES.@", "").get("consumers")).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"term, +TERM, 600000, terminated", "nak, -NAK, 600000, max_deliver", "silent, +WPI, 100, max_deliver"})
+    void shouldEndAMessageOnlyWhenItsAdvisoryIsStored(String name, String answer, long waitMs, String type)
+            throws Exception {
+        JetStreamUser events = user(site, 1, name + "-failed");
+        events.call(
+                "STREAM.CREATE.@",
+                "name:'@',max_msgs:1,discard:'new',subjects:['@.>','$JS.EVENT.ADVISORY.CONSUMER.MSG_TERMINATED." + name
+                        + ".*','$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES." + name + ".*']");
+        events.publish("x");
+        JetStreamUser user = user(site, 2, name).create("retention:'workqueue'");
+        user.consumer("c", "max_deliver:1,ack_wait:" + waitMs * 1_000_000);
+        user.publish("ab");
+        Subscription live = user.connection().subscribe("$JS.EVENT.ADVISORY.CONSUMER.*." + name + ".c");
+        List<Message> held = user.fetch("c", 2);
+
+        user.connection().publish(held.get(0).getReplyTo(), answer.getBytes(UTF_8));
+        held.get(1).ackSync(PATIENCE);
+        assertThat(user.info("c", "num_ack_pending")).isEqualTo(1);
+        assertThat(user.messages()).isEqualTo(1);
+
+        events.call("STREAM.PURGE.@", "");
+        if (answer.equals("+TERM")) {
+            assertThat(user.connection().request(held.get(0).getReplyTo(), answer.getBytes(UTF_8), PATIENCE))
+                    .isNotNull();
+        }
+        await("the end of the message", PATIENCE, () -> user.info("c", "num_ack_pending") == 0);
+        events.consumer("c", "");
+        String event = new String(events.fetch("c", 1).get(0).getData(), UTF_8);
+        assertThat(event).contains(type, "\"stream_seq\":1,", "\"deliveries\":1");
+        Message last = NatsClients.next(live);
+        while (!last.getSubject().contains("TERMINATED") && !last.getSubject().contains("DELIVERIES")) {
+            last = NatsClients.next(live);
+        }
+        assertThat(last.getData()).asString(UTF_8).isEqualTo(event);
+    }
+
     @Test
     @Tag("slow")
     void shouldServeAThousandConsumersAndHundredsOfBuckets() throws Exception {

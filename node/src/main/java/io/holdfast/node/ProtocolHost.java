@@ -89,6 +89,7 @@ public final class ProtocolHost {
         base.protocols.all().forEach(protocol -> protocol.start(this));
         core.log().holders().protocolsStarted();
         core.router().protocolsStarted();
+        core.policies().protocolsStarted();
         RunningGateways running = started(
                 "gateways",
                 new RunningGateways(

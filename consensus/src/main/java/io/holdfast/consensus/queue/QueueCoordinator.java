@@ -62,6 +62,7 @@ public final class QueueCoordinator {
     private final OperatorRequests operators;
     private final NonExpiringLeases kept;
     private final DeadLetterSource deadLetters;
+    private final LastLeases lastLeases;
     private final CommandQueue<QueueRequest, QueueReply> requests;
     /** Whether {@link #tick} is needed: leases expire and retries become due as time passes. */
     private final Activity activity = new Activity();
@@ -101,6 +102,7 @@ public final class QueueCoordinator {
         kept = new NonExpiringLeases(partition, this, dispatcher, clock, waiters);
         deadLetters = new DeadLetterSource(partition, this, records, executor);
 
+        lastLeases = new LastLeases(partition, this, resources);
         requests = new CommandQueue<>(
                 LIMIT,
                 QueueTable.TYPE,
@@ -284,6 +286,7 @@ public final class QueueCoordinator {
                                                 .thenApply(result -> reported(groupId, result)),
                                 groupId,
                                 policy,
+                                lastLeases.appliesTo(groupId, policy),
                                 settlements,
                                 transaction)
                         .thenApply(failures -> {
@@ -393,7 +396,8 @@ public final class QueueCoordinator {
                 operation(groupId).setClose(QueueClose.getDefaultInstance()).build()));
         if (!overdue.isEmpty()) {
             expire(overdue);
-        } else if (timed[0] && clock.lagMs() > CLOCK_LAG_MS_MAX) {
+        }
+        if (timed[0] && clock.lagMs() > CLOCK_LAG_MS_MAX) {
             requests.offer(new QueueRequest.Time(new CompletableFuture<>()));
         }
         boolean hasUncollected = credit.tick();
@@ -410,12 +414,19 @@ public final class QueueCoordinator {
         if (!expiring.compareAndSet(false, true)) {
             return;
         }
-        CompletableFuture.allOf(groupIds.stream()
-                        .flatMap(groupId -> Stream.of(true, false)
-                                .map(alone -> change(table -> expiry(table, groupId, alone))
-                                        .thenApply(result -> reported(groupId, result))))
-                        .toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(groupIds.stream().flatMap(this::expire).toArray(CompletableFuture[]::new))
                 .whenComplete((ok, failure) -> expiring.set(false));
+    }
+
+    private Stream<CompletableFuture<QueueResult>> expire(long groupId) {
+        QueuePolicy policy = policies.of(groupId);
+        boolean leavesLast = policy != null && lastLeases.appliesTo(groupId, policy);
+        if (policy != null && leavesLast) {
+            lastLeases.expire(groupId, policy, clock.nowMs());
+        }
+        return Stream.of(true, false)
+                .map(alone -> change(table -> expiry(table, groupId, alone, leavesLast))
+                        .thenApply(result -> reported(groupId, result)));
     }
 
     /**
@@ -423,20 +434,20 @@ public final class QueueCoordinator {
      *
      * @param alone whether to end leases of records that were their member's only record. Of several records, any one could have crashed
      *     the member. Such records are therefore not dead-lettered, but each is next leased alone
+     * @param leavesLast whether {@link LastLeases} ends the last lease of a record
      */
-    private @Nullable QueueOperation expiry(QueueTable table, long groupId, boolean alone) {
+    private @Nullable QueueOperation expiry(QueueTable table, long groupId, boolean alone, boolean leavesLast) {
         QueueState state = table.state(groupId);
         QueuePolicy policy = policies.of(groupId);
         if (state == null || policy == null) {
             return null;
         }
-        QueueExpire.Builder expire = QueueExpire.newBuilder()
-                .setFailuresMax(alone || policy.consumer() != null ? policy.failuresMax() : Integer.MAX_VALUE)
-                .setDiscardDead(policy.discardDead())
-                .setRoutesDead(policy.backlog().routesDead())
-                .setParkDead(policy.parksDead());
+        QueueExpire.Builder expire = policy.expiry();
+        if (!alone && policy.consumer() == null) {
+            expire.setFailuresMax(Integer.MAX_VALUE);
+        }
         for (StatusRange run : state.runs().overdue(clock.nowMs(), EXPIRIES_MAX)) {
-            if (run.status().alone() == alone) {
+            if (run.status().alone() == alone && !(leavesLast && policy.isLastDelivery(run.status()))) {
                 lapsed.add(groupId, run.status().member());
                 expire.addLeases(LeasedRange.newBuilder()
                         .setRange(OffsetRange.newBuilder().setFrom(run.from()).setTo(run.to()))

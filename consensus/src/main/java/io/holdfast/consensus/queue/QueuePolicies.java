@@ -2,6 +2,8 @@ package io.holdfast.consensus.queue;
 
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GrantedRange;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The policies of queue groups, from the metadata. Any thread. */
@@ -26,4 +28,17 @@ public interface QueuePolicies {
 
     /** Called at the leader, at most once, for records that have failed too often in a group that consumes a stream. */
     default void gaveUp(long groupId, GrantedRange records) {}
+
+    /** Whether {@link #storeGivenUp} replaces {@link #gaveUp} for a group. */
+    default boolean storesGivenUp(long groupId) {
+        return false;
+    }
+
+    /** Stores reports about records before their group gives them up. Completes with how many of the first ones are stored. */
+    default CompletableFuture<Integer> storeGivenUp(long groupId, List<GivenUp> records) {
+        return CompletableFuture.completedFuture(records.size());
+    }
+
+    /** A record that has failed too often. */
+    record GivenUp(long offset, int failures) {}
 }

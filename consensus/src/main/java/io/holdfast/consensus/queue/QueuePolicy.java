@@ -6,6 +6,7 @@ import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
 import io.holdfast.consensus.stream.StreamFilter;
+import io.holdfast.internal.v1.QueueExpire;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
@@ -135,6 +136,20 @@ public record QueuePolicy(
     /** Whether a record that reached the failure limit blocks its key until an operator decides about it. */
     boolean parksDead() {
         return order == QueueOrder.QUEUE_ORDER_KEYED_PARK_FAILED || (consumer != null && consumer.getParkDead());
+    }
+
+    /** Whether a failure of this lease reaches the failure limit. */
+    boolean isLastDelivery(Status status) {
+        return status.phase() == RunPhase.RUN_PHASE_LEASED && status.failed() + 1 >= failuresMax;
+    }
+
+    /** An operation that ends leases, without the leases. */
+    QueueExpire.Builder expiry() {
+        return QueueExpire.newBuilder()
+                .setFailuresMax(failuresMax)
+                .setDiscardDead(discardDead)
+                .setRoutesDead(backlog.routesDead())
+                .setParkDead(parksDead());
     }
 
     /** Whether a record with this status does not block later records of its key. */

@@ -43,17 +43,25 @@ final class Settlements {
 
     private Settlements() {}
 
-    /** Completes with the reason why each settlement was refused, or empty if it was accepted. The future itself never fails. */
+    /**
+     * Completes with the reason why each settlement was refused, or empty if it was accepted. The future itself never fails.
+     *
+     * @param leavesLast whether the retry of a last delivery only makes its lease overdue, for {@link LastLeases}
+     */
     static CompletableFuture<List<Optional<Throwable>>> write(
             Writer writer,
             long groupId,
             QueuePolicy policy,
+            boolean leavesLast,
             List<LeaseSettlement> settlements,
             @Nullable TransactionStamp transaction) {
         List<CompletableFuture<List<Optional<Throwable>>>> parts = new ArrayList<>();
         for (int first = 0; first < settlements.size(); ) {
             int end = first + 1;
-            while (end < settlements.size() && continues(settlements.get(end - 1), settlements.get(end))) {
+            boolean mayBeLast = leavesLast && settlements.get(first).getOutcome() == Outcome.OUTCOME_RETRY;
+            while (!mayBeLast
+                    && end < settlements.size()
+                    && continues(settlements.get(end - 1), settlements.get(end))) {
                 end++;
             }
             int count = end - first;
@@ -63,7 +71,13 @@ final class Settlements {
                     .setTo(start.getOffset() + count)
                     .build();
             parts.add(writer.change(
-                            table -> operation(table, groupId, policy, start, range, transaction),
+                            table -> operation(
+                                    table,
+                                    groupId,
+                                    policy,
+                                    mayBeLast ? overdueIfLast(table, groupId, policy, start) : start,
+                                    range,
+                                    transaction),
                             transaction == null && isPatient(policy, start))
                     .handle((result, failure) -> failure == null
                             ? answers(start, range, policy, result)
@@ -172,6 +186,17 @@ final class Settlements {
                 && next.getReason().equals(before.getReason());
     }
 
+    private static LeaseSettlement overdueIfLast(
+            QueueTable table, long groupId, QueuePolicy policy, LeaseSettlement retry) {
+        StatusRange run = runAt(table, groupId, retry.getOffset());
+        return run != null && policy.isLastDelivery(run.status())
+                ? retry.toBuilder()
+                        .setOutcome(Outcome.OUTCOME_EXTEND)
+                        .setDelay(Durations.ZERO)
+                        .build()
+                : retry;
+    }
+
     private static QueueOperation operation(
             QueueTable table,
             long groupId,
@@ -211,8 +236,12 @@ final class Settlements {
     }
 
     private static int failed(QueueTable table, long groupId, long offset) {
-        QueueState state = table.state(groupId);
-        StatusRange run = state == null ? null : state.runs().at(offset);
+        StatusRange run = runAt(table, groupId, offset);
         return run == null ? 0 : run.status().failed();
+    }
+
+    private static @Nullable StatusRange runAt(QueueTable table, long groupId, long offset) {
+        QueueState state = table.state(groupId);
+        return state == null ? null : state.runs().at(offset);
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.gateway;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -14,6 +15,7 @@ import io.holdfast.node.request.MetadataRefresh;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.subject.Subject;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.QueueGroup;
 import io.holdfast.v1.ResourceType;
@@ -53,6 +55,12 @@ public final class Catalog {
     /** Null if there is no such topic, or the caller may not see it. */
     public @Nullable TopicView find(RequestContext context, long topicId) {
         return visible(context, state.image().visibleTopic(topicId));
+    }
+
+    /** The topic that stores a subject. Null if there is none, or the caller may not see it. */
+    public @Nullable TopicView findHome(RequestContext context, Subject subject) {
+        Home home = state.image().homes().of(subject);
+        return visible(context, home == null ? null : home.topic());
     }
 
     private @Nullable TopicView visible(RequestContext context, @Nullable TopicRow row) {

@@ -12,17 +12,27 @@ import io.holdfast.internal.v1.GrantedRange;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.v1.QueueGroup;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The policies of queue groups, from this node's current metadata. Any thread. */
 public final class ImagePolicies implements QueuePolicies {
     private final ClusterState state;
     private final ParentGates gates;
-    private volatile GivenUp listener = (group, offset, failures) -> {};
+    private volatile @Nullable Reports reports;
+    private volatile boolean haveProtocolsStarted;
 
-    /** Learns of a record that has failed too often in the consumer of a stream. It must not block. */
-    public interface GivenUp {
-        void accept(QueueGroup group, long offset, int failures);
+    /** Reports the records that have failed too often in the consumer of a stream. No method may block. */
+    public interface Reports {
+        /** After the group has given the record up. */
+        void publish(QueueGroup group, GivenUp record);
+
+        /** Whether a topic stores the reports of this group. */
+        boolean areStored(QueueGroup group);
+
+        /** See {@link QueuePolicies#storeGivenUp}. */
+        CompletableFuture<Integer> store(QueueGroup group, List<GivenUp> records);
     }
 
     public ImagePolicies(ClusterState state, ParentGates gates) {
@@ -77,21 +87,46 @@ public final class ImagePolicies implements QueuePolicies {
                 && image.draining().get(groupId) == null;
     }
 
-    public void onGivenUp(GivenUp only) {
-        listener = only;
+    public void onGivenUp(Reports only) {
+        reports = only;
+    }
+
+    /** Until then, no consumer gives a record up, because a topic may store the report. */
+    public void protocolsStarted() {
+        haveProtocolsStarted = true;
+    }
+
+    @Override
+    public boolean storesGivenUp(long groupId) {
+        if (!haveProtocolsStarted) {
+            return true;
+        }
+        GroupRow group = state.image().groups().get(groupId);
+        Reports known = reports;
+        return group != null && known != null && known.areStored(QueueGroupOperations.toApi(group));
+    }
+
+    @Override
+    public CompletableFuture<Integer> storeGivenUp(long groupId, List<GivenUp> records) {
+        GroupRow group = state.image().groups().get(groupId);
+        Reports known = reports;
+        return group == null || known == null
+                ? CompletableFuture.completedFuture(0)
+                : known.store(QueueGroupOperations.toApi(group), records);
     }
 
     @Override
     public void gaveUp(long groupId, GrantedRange records) {
         GroupRow group = state.image().groups().get(groupId);
-        if (group == null) {
+        Reports known = reports;
+        if (group == null || known == null) {
             return;
         }
         QueueGroup shown = QueueGroupOperations.toApi(group);
         for (long offset = records.getRange().getFrom();
                 offset < records.getRange().getTo();
                 offset++) {
-            listener.accept(shown, offset, records.getFailed());
+            known.publish(shown, new GivenUp(offset, records.getFailed()));
         }
     }
 }

@@ -11,12 +11,16 @@ import io.holdfast.subject.Subject;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.SettleRequest;
+import io.holdfast.v1.SettleResponse;
 import io.holdfast.v1.Settlement;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -47,6 +51,9 @@ final class ConsumerAcks {
         private final SettleRequest.Builder request = SettleRequest.newBuilder();
         private final Map<Integer, Subject> confirmations = new HashMap<>();
         private final Map<Integer, Runnable> advisories = new LinkedHashMap<>();
+        /** The advisories that a topic must store before their messages end. After the attempt, those that it has not stored. */
+        private final NavigableMap<Integer, Advisories.Event> unstored = new TreeMap<>();
+
         private final CompletableFuture<Void> applied = new CompletableFuture<>();
 
         /** Completes when the messages that were given back so far are ready again. */
@@ -79,6 +86,7 @@ final class ConsumerAcks {
         }
         Settlement.Builder settlement = Settlement.newBuilder().setOffset(delivery.streamSequence() - 1);
         Runnable advisory = null;
+        Advisories.Event toStore = null;
         if (body.isEmpty()
                 || body.equals("+ACK")
                 || body.equals("+OK")
@@ -91,7 +99,12 @@ final class ConsumerAcks {
                 String reason = body.substring(
                                 TERM.length(), Math.min(body.length(), TERM.length() + 1 + REASON_CHARACTERS_MAX))
                         .trim();
-                advisory = () -> jetStream.advisories.terminated(delivery, reason);
+                Advisories.Event event = Advisories.terminated(delivery, reason);
+                if (jetStream.advisories.stores(event)) {
+                    toStore = event;
+                } else {
+                    advisory = () -> jetStream.advisories.publish(event);
+                }
             } else if (consumer.samplePercent() > 0) {
                 advisory = () -> jetStream.advisories.acknowledged(delivery);
             }
@@ -109,8 +122,13 @@ final class ConsumerAcks {
         add(name, settlement.build(), replyTo);
         Batch batch = Objects.requireNonNull(batches.get(name));
         batch.consumer = consumer;
+        int place = batch.request.getSettlementsCount() - 1;
         if (advisory != null) {
-            batch.advisories.put(batch.request.getSettlementsCount() - 1, advisory);
+            batch.advisories.put(place, advisory);
+        } else if (toStore != null) {
+            batch.unstored.put(place, toStore);
+        }
+        if (advisory != null || toStore != null) {
             connection.holdUntil(batch.applied, SETTLEMENT_BYTES + body.length());
         }
         return true;
@@ -159,19 +177,15 @@ final class ConsumerAcks {
                 .thenComposeAsync(
                         ok -> {
                             batch.isSent = true;
-                            return jetStream.call(
-                                    context,
-                                    QueueServiceGrpc.getSettleMethod(),
-                                    batch.request
-                                            .setTopic(name.topic())
-                                            .setGroup(name.group())
-                                            .build());
+                            batch.request.setTopic(name.topic()).setGroup(name.group());
+                            return batch.unstored.isEmpty() ? settle(context, batch) : storeAndSettle(context, batch);
                         },
                         connection.loop())
                 .whenCompleteAsync(
                         (settled, failure) -> {
                             batches.remove(name, batch);
                             IntPredicate isSettled = place -> failure == null
+                                    && !batch.unstored.containsKey(place)
                                     && !settled.getResults(place).hasError();
                             Maps.filterKeys(batch.advisories, isSettled::test)
                                     .values()
@@ -186,6 +200,39 @@ final class ConsumerAcks {
                         },
                         connection.loop());
         return batch;
+    }
+
+    private CompletableFuture<SettleResponse> settle(RequestContext context, Batch batch) {
+        return jetStream.call(context, QueueServiceGrpc.getSettleMethod(), batch.request.build());
+    }
+
+    /** Only a user who may settle causes advisories. A message whose advisory is not stored keeps its lease, and comes again. */
+    private CompletableFuture<SettleResponse> storeAndSettle(RequestContext context, Batch batch) {
+        return jetStream
+                .gateway
+                .operations()
+                .checked(
+                        context,
+                        QueueServiceGrpc.getSettleMethod(),
+                        batch.request.build(),
+                        permitted -> jetStream
+                                .advisories
+                                .store(List.copyOf(batch.unstored.values()))
+                                .exceptionally(failure -> 0)
+                                .thenComposeAsync(
+                                        stored -> {
+                                            for (int i = 0; i < stored; i++) {
+                                                batch.unstored.pollFirstEntry();
+                                            }
+                                            batch.unstored
+                                                    .keySet()
+                                                    .forEach(place -> batch.request
+                                                            .getSettlementsBuilder(place)
+                                                            .setOutcome(Outcome.OUTCOME_EXTEND)
+                                                            .clearCumulative());
+                                            return settle(permitted, batch);
+                                        },
+                                        connection.loop()));
     }
 
     /** Completes when those of a consumer have their results: all, or only those that give a message back. Never fails. */

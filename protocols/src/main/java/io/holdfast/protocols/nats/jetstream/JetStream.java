@@ -78,7 +78,27 @@ public final class JetStream implements AutoCloseable {
     /** A message has had its last delivery. */
     public void gaveUp(QueueGroup group, long offset, int deliveries) {
         Optional.ofNullable(nameOf(ownContexts.get(), group))
-                .ifPresent(name -> advisories.maxDeliveries(name, offset + 1, deliveries));
+                .ifPresent(name -> advisories.publish(Advisories.maxDeliveries(name, offset + 1, deliveries)));
+    }
+
+    /** Whether a topic stores the advisories of {@link #gaveUp}. */
+    public boolean storesGivenUp(QueueGroup group) {
+        ConsumerName name = nameOf(ownContexts.get(), group);
+        return name != null && advisories.storesMaxDeliveries(name);
+    }
+
+    /**
+     * Replaces {@link #gaveUp}, before the messages end. Completes with how many of the first advisories are stored.
+     *
+     * @param deliveries the offset of each message, and the number of its deliveries
+     */
+    public CompletableFuture<Integer> storeGivenUp(QueueGroup group, List<Map.Entry<Long, Integer>> deliveries) {
+        ConsumerName name = nameOf(ownContexts.get(), group);
+        return name == null
+                ? CompletableFuture.completedFuture(deliveries.size())
+                : advisories.store(deliveries.stream()
+                        .map(one -> Advisories.maxDeliveries(name, one.getKey() + 1, one.getValue()))
+                        .toList());
     }
 
     /** A group or a reader has ended unused. */
