@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
@@ -15,12 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the copies of one AMQP or STOMP publisher's messages to their destinations. Each destination gets them in the order of the calls. Any
  * thread.
  */
 final class CopySender {
+    private static final Logger LOG = LoggerFactory.getLogger(CopySender.class);
+    private static final RateLimiter WARNINGS = RateLimiter.create(0.1);
+
     /** How long the copies of a message wait for memory of the node, while none of them gets any. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -144,7 +150,7 @@ final class CopySender {
                         beginLater(copy);
                         return begun;
                     }
-                    ended(PublishOutcome.FAILED);
+                    failed(refusal);
                 }
             }
             ended(PublishOutcome.GONE);
@@ -158,7 +164,7 @@ final class CopySender {
                     .run(() -> DONE.thenRun(() -> begin(copy)), this::lacksMemory)
                     .whenComplete((ok, failure) -> {
                         if (failure != null) {
-                            ended(PublishOutcome.FAILED);
+                            failed(Errors.refusal(failure));
                         }
                         proceed();
                     });
@@ -188,6 +194,8 @@ final class CopySender {
                         Supplier<CompletableFuture<PublishOutcome>> whenFull = copy.whenFull();
                         if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
                             endWith(whenFull.get(), copy.record().sizeInBytes());
+                        } else if (copy.outcome(result) == PublishOutcome.FAILED) {
+                            failed(Errors.refusal(result.getError()));
                         } else {
                             ended(copy.outcome(result));
                         }
@@ -216,6 +224,14 @@ final class CopySender {
             if (!answered.isDone() && unansweredBytes.get() > UNANSWERED_BYTES_MAX) {
                 forAnswers = answered;
             }
+        }
+
+        /** A negative confirmation cannot tell the publisher why. */
+        private void failed(Refusal why) {
+            if (WARNINGS.tryAcquire()) {
+                LOG.warn("a queue has not confirmed a message: {}: {}", why.reason(), why.message());
+            }
+            ended(PublishOutcome.FAILED);
         }
 
         private void ended(PublishOutcome ofCopy) {
