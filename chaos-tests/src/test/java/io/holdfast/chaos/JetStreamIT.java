@@ -231,19 +231,20 @@ class JetStreamIT {
                         + ".*','$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES." + name + ".*']");
         events.publish("x");
         JetStreamUser user = user(site, 2, name).create("retention:'workqueue'");
-        user.consumer("c", "max_deliver:1,ack_wait:" + waitMs * 1_000_000);
+        user.consumer("c", "filter_subject:'@.a',max_deliver:1,ack_wait:" + waitMs * 1_000_000);
+        user.consumer("slower", "filter_subject:'@.b',ack_wait:200000000");
         user.publish("ab");
         Subscription live = user.connection().subscribe("$JS.EVENT.ADVISORY.CONSUMER.*." + name + ".c");
-        List<Message> held = user.fetch("c", 2);
+        Message held = user.fetch("c", 1).get(0);
 
-        user.connection().publish(held.get(0).getReplyTo(), answer.getBytes(UTF_8));
-        held.get(1).ackSync(PATIENCE);
+        user.connection().publish(held.getReplyTo(), answer.getBytes(UTF_8));
+        user.fetch("slower", 2).get(1).ackSync(PATIENCE); // a longer lease has expired meanwhile
         assertThat(user.info("c", "num_ack_pending")).isEqualTo(1);
         assertThat(user.messages()).isEqualTo(1);
 
         events.call("STREAM.PURGE.@", "");
         if (answer.equals("+TERM")) {
-            assertThat(user.connection().request(held.get(0).getReplyTo(), answer.getBytes(UTF_8), PATIENCE))
+            assertThat(user.connection().request(held.getReplyTo(), answer.getBytes(UTF_8), PATIENCE))
                     .isNotNull();
         }
         await("the end of the message", PATIENCE, () -> user.info("c", "num_ack_pending") == 0);
