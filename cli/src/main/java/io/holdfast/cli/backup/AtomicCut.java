@@ -2,11 +2,11 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.Range;
+import io.holdfast.cli.copy.Pages;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Lets the cluster take the cut, and holds its records until this object is closed. See docs/design/backups.md. */
 final class AtomicCut implements CutSource {
@@ -64,7 +65,7 @@ final class AtomicCut implements CutSource {
                     .mapToLong(partition -> partition.schedule().records())
                     .sum();
             if (count > 0 && !log.deleted()) {
-                schedules.store(log.topic(), scheduled(log, count));
+                storeScheduled(log, count, schedules);
             }
         }
         hold(false);
@@ -90,17 +91,26 @@ final class AtomicCut implements CutSource {
     }
 
     /** The count finds a record that a leader has appended before it knew of the hold. */
-    private List<ScheduledRecord> scheduled(BackupCut.Log log, long count) throws IOException {
-        List<ScheduledRecord> records = ScheduledFile.list(client, log.topic()).stream()
-                .filter(one -> one.partition() < log.partitions().size()
-                        && log.partitions().get(one.partition()).schedule().includes(one))
-                .toList();
-        if (records.size() != count) {
+    private void storeScheduled(BackupCut.Log log, long count, Schedules schedules) throws IOException {
+        AtomicLong listed = new AtomicLong();
+        AtomicLong stored = new AtomicLong();
+        Deletions.skipping(() -> {
+            schedules.store(
+                    log.topic(),
+                    Pages.scheduled(client, log.topic())
+                            .filter(one -> one.partition() < log.partitions().size()
+                                    && log.partitions()
+                                            .get(one.partition())
+                                            .schedule()
+                                            .includes(one))
+                            .peek(one -> listed.incrementAndGet()));
+            stored.set(listed.get());
+        });
+        if (stored.get() != count) {
             hold(false);
             throw new StaleCutException(
                     "scheduled records of topic " + log.topic().name() + " left during the backup");
         }
-        return records;
     }
 
     @Override

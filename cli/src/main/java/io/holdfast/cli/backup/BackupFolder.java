@@ -4,9 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.local.IncidentalFiles;
-import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
@@ -213,34 +211,7 @@ final class BackupFolder {
         }
     }
 
-    private static String scheduledName(String id, String topic) {
-        return BACKUPS + id + "." + topic + ".scheduled";
-    }
-
-    /** Stores the scheduled records of a topic, for a backup that is added later. */
-    ScheduledPart storeScheduled(String id, String topic, List<ScheduledRecord> records) throws IOException {
-        byte[] bytes = ScheduledFile.encode(records);
-        store.put(bytes, scheduledName(id, topic));
-        return new ScheduledPart(
-                records.size(),
-                records.stream().filter(ScheduledRecord::isPrepared).count(),
-                crc(bytes));
-    }
-
-    /** All scheduled records of a topic in a backup. */
-    List<ScheduledRecord> readScheduled(Snapshot snapshot, String topic) throws IOException {
-        ScheduledPart part = snapshot.scheduled().get(topic);
-        if (part == null) {
-            return List.of();
-        }
-        String name = scheduledName(snapshot.id(), topic);
-        byte[] bytes;
-        try (InputStream file = store.open(name)) {
-            bytes = file.readAllBytes();
-        }
-        if (crc(bytes) != part.crc32c()) {
-            throw new IOException(name + " is damaged: it does not match its checksum");
-        }
-        return ScheduledFile.decode(topic, bytes, part.records());
+    ScheduledFile scheduled(String id, String topic) {
+        return new ScheduledFile(new ItemFile(store, BACKUPS + id + "." + topic + ".scheduled"), topic);
     }
 }

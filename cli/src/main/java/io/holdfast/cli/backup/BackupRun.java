@@ -178,9 +178,9 @@ final class BackupRun {
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
         Declarations routesBefore = routes();
         BackupCut taken = source.take((topic, records) -> {
-            if (!records.isEmpty()) {
-                hold.check();
-                scheduled.put(topic.name(), folder.storeScheduled(id, topic.name(), records));
+            ScheduledPart part = folder.scheduled(id, topic.name()).write(records, hold);
+            if (part != null) {
+                scheduled.put(topic.name(), part);
             }
         });
         Declarations routes = routes();

@@ -6,13 +6,14 @@ import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the positions and ends of a backup, and copies the records between them. One thread takes cuts; any thread copies. */
 interface CutSource extends AutoCloseable {
     /** Gets the scheduled records of one topic at a time. */
     interface Schedules {
-        void store(Topic topic, List<ScheduledRecord> records) throws IOException;
+        void store(Topic topic, Stream<ScheduledRecord> records) throws IOException;
     }
 
     BackupCut take(Schedules schedules) throws IOException;

@@ -4,6 +4,7 @@ import com.google.common.io.Closeables;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
+import io.holdfast.cli.copy.Pages;
 import io.holdfast.client.ExportedPage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +12,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -19,7 +21,7 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions, retained messages or gaps of a backup: see docs/formats/backup.md. Only one page is in memory at a time. */
+/** The sessions, retained messages, gaps or scheduled records of a backup: see docs/formats/backup.md. Only one page is in memory at a time. */
 record ItemFile(BackupStore store, String name) {
 
     /**
@@ -28,25 +30,24 @@ record ItemFile(BackupStore store, String name) {
      */
     @Nullable
     ItemsPart write(Function<String, ExportedPage> pages, BackupStore.Hold hold) throws IOException {
+        return write(Pages.of(pages).iterator(), hold);
+    }
+
+    @Nullable
+    ItemsPart write(Iterator<byte[]> items, BackupStore.Hold hold) throws IOException {
+        if (!items.hasNext()) {
+            return null;
+        }
         Path scratch = store.scratch(store.folder(name));
         try {
             CRC32C crc = new CRC32C();
             long count = 0;
             try (OutputStream file = new CheckedOutputStream(store.write(scratch, name), crc)) {
                 CodedOutputStream out = CodedOutputStream.newInstance(file);
-                String next = "";
-                do {
-                    ExportedPage page = pages.apply(next);
-                    for (byte[] item : page.items()) {
-                        out.writeByteArrayNoTag(item);
-                    }
-                    count += page.items().size();
-                    next = page.nextPage();
-                } while (!next.isEmpty());
+                for (; items.hasNext(); count++) {
+                    out.writeByteArrayNoTag(items.next());
+                }
                 out.flush();
-            }
-            if (count == 0) {
-                return null;
             }
             hold.check();
             store.put(scratch, name);

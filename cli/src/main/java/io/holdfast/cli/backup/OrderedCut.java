@@ -2,6 +2,7 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.Range;
+import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.Compaction;
@@ -81,7 +82,7 @@ final class OrderedCut implements CutSource {
         List<BackupCut.Queue> queues = queues(positions);
         Map<String, byte[]> projects = client.backups().projects().export();
         for (Topic topic : topics) {
-            schedules.store(topic, ScheduledFile.list(client, topic));
+            Deletions.skipping(() -> schedules.store(topic, Pages.scheduled(client, topic)));
         }
         endsNanos = System.nanoTime();
         List<BackupCut.Log> logs = new ArrayList<>();

@@ -59,7 +59,7 @@ final class RestoreCheck {
         }
         for (TopicPart topic : choice.parts()) {
             attempt(where, () -> SavedTopic.settings(topic));
-            attempt(where, () -> folder.readScheduled(backup, topic.name()));
+            attempt(where, () -> folder.scheduled(backup.id(), topic.name()).check(backup));
             choice.sourcesOf(topic).forEach(source -> findFiles(where, source.topic()));
         }
     }

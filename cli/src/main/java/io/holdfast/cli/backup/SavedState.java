@@ -1,7 +1,9 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.Streams;
 import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.copy.Original;
@@ -61,10 +63,14 @@ record SavedState(BackupFolder folder, RestoreChoice choice, Map<String, SavedTo
     }
 
     private Stream<ScheduledRecord> scheduled(TopicPart topic) {
-        Set<ScheduledRecord> records = new TreeSet<>(ScheduleCopy.ORDER);
-        records.addAll(ItemFile.unchecked(() -> folder.readScheduled(choice.records(), topic.name())));
-        records.addAll(choice.laterScheduled(topic));
-        return records.stream();
+        Set<ScheduledRecord> later = new TreeSet<>(ScheduleCopy.ORDER);
+        later.addAll(choice.laterScheduled(topic));
+        Stream<ScheduledRecord> saved =
+                folder.scheduled(choice.records().id(), topic.name()).read(choice.records());
+        return Streams.stream(Iterators.mergeSorted(
+                        List.of(saved.filter(one -> !later.contains(one)).iterator(), later.iterator()),
+                        ScheduleCopy.ORDER))
+                .onClose(saved::close);
     }
 
     @Override

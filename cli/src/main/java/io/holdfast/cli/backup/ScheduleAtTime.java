@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -66,16 +67,26 @@ final class ScheduleAtTime {
         laterMs = later.completed().toEpochMilli();
         boolean isNew = earlier.topics().stream().noneMatch(one -> one.topicId() == topic.topicId());
         sinceMs = isNew ? 0 : earlier.instant().toEpochMilli() - PreparedCommits.CLOCKS_APART_MS;
-        List<ScheduledRecord> before = isNew ? List.of() : folder.readScheduled(earlier, topic.name());
-        List<ScheduledRecord> after = folder.readScheduled(later, topic.name());
-        before.forEach(one -> ofEarlier.add(Identity.of(one.partition(), ScheduleCopy.stored(one))));
-        after.stream()
-                .filter(one -> wasSent(ScheduleCopy.stored(one), one.isPrepared()))
-                .forEach(records::add);
-        lastNumber = Stream.concat(before.stream(), after.stream())
-                .mapToLong(one -> ScheduleId.parse(one.id()).position().number())
-                .max()
-                .orElse(0);
+        if (!isNew) {
+            forEach(folder, earlier, one -> ofEarlier.add(Identity.of(one.partition(), ScheduleCopy.stored(one))));
+        }
+        forEach(folder, later, one -> {
+            if (wasSent(ScheduleCopy.stored(one), one.isPrepared())) {
+                records.add(one);
+            }
+        });
+    }
+
+    private void forEach(BackupFolder folder, Snapshot backup, Consumer<ScheduledRecord> visitor) throws IOException {
+        ScheduledFile file = folder.scheduled(backup.id(), topic.name());
+        file.check(backup);
+        try (Stream<ScheduledRecord> all = file.read(backup)) {
+            all.forEach(one -> {
+                lastNumber = Math.max(
+                        lastNumber, ScheduleId.parse(one.id()).position().number());
+                visitor.accept(one);
+            });
+        }
     }
 
     /** Only its timestamp tells when a record was scheduled. One that follows the later backup tells nothing, so the record is kept. */

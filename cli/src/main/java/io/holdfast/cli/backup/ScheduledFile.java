@@ -1,46 +1,46 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.cli.backup.Snapshot.ItemsPart;
+import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.copy.Pages;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ScheduledRecord;
-import io.holdfast.client.Topic;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The scheduled records of a topic in a backup, as messages of the API: see docs/formats/backup.md. */
-final class ScheduledFile {
-    private ScheduledFile() {}
-
-    /** All scheduled records of a topic; none if it was deleted. */
-    static List<ScheduledRecord> list(HoldfastClient client, Topic topic) throws IOException {
-        List<ScheduledRecord> records = new ArrayList<>();
-        Deletions.skipping(() -> records.addAll(Pages.scheduled(client, topic).toList()));
-        return records;
+record ScheduledFile(ItemFile file, String topic) {
+    /** @return null, and no file, if there are no records */
+    @Nullable
+    ScheduledPart write(Stream<ScheduledRecord> records, BackupStore.Hold hold) throws IOException {
+        AtomicLong prepared = new AtomicLong();
+        ItemsPart part = file.write(
+                Iterators.transform(records.iterator(), one -> {
+                    prepared.addAndGet(one.isPrepared() ? 1 : 0);
+                    return encode(one);
+                }),
+                hold);
+        return part == null ? null : new ScheduledPart(Math.toIntExact(part.count()), prepared.get(), part.crc32c());
     }
 
-    static byte[] encode(List<ScheduledRecord> records) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        for (ScheduledRecord one : records) {
-            io.holdfast.v1.ScheduledRecord.newBuilder()
-                    .setScheduleId(one.id())
-                    .setPartition(one.partition())
-                    .setDeliverAt(Timestamps.fromMillis(one.deliverAt().toEpochMilli()))
-                    .setRecord(encode(one.record()))
-                    .build()
-                    .writeDelimitedTo(bytes);
-        }
-        return bytes.toByteArray();
+    private static byte[] encode(ScheduledRecord one) {
+        return io.holdfast.v1.ScheduledRecord.newBuilder()
+                .setScheduleId(one.id())
+                .setPartition(one.partition())
+                .setDeliverAt(Timestamps.fromMillis(one.deliverAt().toEpochMilli()))
+                .setRecord(encode(one.record()))
+                .build()
+                .toByteArray();
     }
 
     private static Record encode(ProducerRecord record) {
@@ -64,19 +64,27 @@ final class ScheduledFile {
         return message.build();
     }
 
-    /** @param count number of records */
-    static List<ScheduledRecord> decode(String topic, byte[] bytes, int count) throws IOException {
-        ByteArrayInputStream in = new ByteArrayInputStream(bytes);
-        List<ScheduledRecord> records = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            io.holdfast.v1.ScheduledRecord one = io.holdfast.v1.ScheduledRecord.parseDelimitedFrom(in);
-            records.add(new ScheduledRecord(
-                    one.getScheduleId(),
-                    one.getPartition(),
-                    Instant.ofEpochMilli(Timestamps.toMillis(one.getDeliverAt())),
-                    decode(topic, one.getPartition(), one.getRecord())));
+    /** See {@link ItemFile#check}. */
+    void check(Snapshot backup) throws IOException {
+        ItemsPart part = partIn(backup);
+        if (part != null) {
+            file.check(part);
         }
-        return records;
+    }
+
+    /** In the order of a cluster's list. See {@link ItemFile#read}. */
+    Stream<ScheduledRecord> read(Snapshot backup) {
+        return Pages.parsed(file.read(partIn(backup)), io.holdfast.v1.ScheduledRecord.parser())
+                .map(one -> new ScheduledRecord(
+                        one.getScheduleId(),
+                        one.getPartition(),
+                        Instant.ofEpochMilli(Timestamps.toMillis(one.getDeliverAt())),
+                        decode(topic, one.getPartition(), one.getRecord())));
+    }
+
+    private @Nullable ItemsPart partIn(Snapshot backup) {
+        ScheduledPart part = backup.scheduled().get(topic);
+        return part == null ? null : new ItemsPart(part.records(), part.crc32c());
     }
 
     private static ProducerRecord decode(String topic, int partition, Record record) {
