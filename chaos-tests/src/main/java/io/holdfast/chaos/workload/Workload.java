@@ -55,6 +55,7 @@ public abstract class Workload implements AutoCloseable {
     private final AtomicLong nextValue = new AtomicLong();
     private final AtomicLong okCount = new AtomicLong();
     private final List<Sample> samples = Collections.synchronizedList(new ArrayList<>());
+    private volatile long restMs = REST_MS;
     private volatile boolean stopping;
     private volatile long stoppedNanos;
     private volatile @Nullable Throwable broken;
@@ -143,6 +144,11 @@ public abstract class Workload implements AutoCloseable {
         }
     }
 
+    /** Replaces the pause of {@link #REST_PROPERTY}. */
+    public final void restAfterEachOperation(Duration pause) {
+        restMs = pause.toMillis();
+    }
+
     /** Starts its clients. */
     public abstract void start();
 
@@ -179,8 +185,8 @@ public abstract class Workload implements AutoCloseable {
                     try (step) {
                         while (!stopping) {
                             step.take(random);
-                            if (REST_MS > 0 && !step.isBehind()) {
-                                pause(REST_MS);
+                            if (restMs > 0 && !step.isBehind()) {
+                                pause(restMs);
                             }
                         }
                     } catch (RuntimeException | Error e) {

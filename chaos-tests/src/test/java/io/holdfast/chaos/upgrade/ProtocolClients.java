@@ -14,6 +14,7 @@ import io.holdfast.chaos.workload.RoundTripWorkload;
 import io.holdfast.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,6 +22,9 @@ import java.util.stream.Collectors;
 /** Clients of the other protocols of a released version. They run during an upgrade, and checkers judge their histories. */
 final class ProtocolClients implements AutoCloseable {
     private static final int OPERATIONS_PER_STEP = 5;
+
+    /** Clients without a pause take all processors of a small machine, and a node then needs minutes to start. */
+    private static final Duration REST = Duration.ofMillis(400);
 
     private final List<Workload> workloads = new ArrayList<>();
 
@@ -39,6 +43,7 @@ final class ProtocolClients implements AutoCloseable {
         for (Workload.Maker maker : makers) {
             workloads.add(maker.make(environment, folder, System.nanoTime(), seed));
         }
+        workloads.forEach(workload -> workload.restAfterEachOperation(REST));
         workloads.forEach(Workload::prepare);
         workloads.forEach(Workload::start);
     }
