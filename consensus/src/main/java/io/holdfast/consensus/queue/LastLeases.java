@@ -63,14 +63,13 @@ final class LastLeases {
 
     private static List<Last> overdue(@Nullable QueueState state, QueuePolicy policy, long nowMs) {
         List<Last> found = new ArrayList<>();
-        for (StatusRange run :
-                state == null ? List.<StatusRange>of() : state.runs().overdue(nowMs, REPORTS_AT_ONCE)) {
-            if (policy.isLastDelivery(run.status())) {
-                for (long offset = run.from(); offset < run.to() && found.size() < REPORTS_AT_ONCE; offset++) {
-                    found.add(new Last(
-                            run.status().leaseId(),
-                            new QueuePolicies.GivenUp(offset, run.status().failed() + 1)));
-                }
+        for (StatusRange run : state == null
+                ? List.<StatusRange>of()
+                : state.runs().overdue(nowMs, REPORTS_AT_ONCE, policy::isLastDelivery)) {
+            for (long offset = run.from(); offset < run.to() && found.size() < REPORTS_AT_ONCE; offset++) {
+                found.add(new Last(
+                        run.status().leaseId(),
+                        new QueuePolicies.GivenUp(offset, run.status().failed() + 1)));
             }
         }
         return found;

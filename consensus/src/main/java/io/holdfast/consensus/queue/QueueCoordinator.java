@@ -446,8 +446,9 @@ public final class QueueCoordinator {
         if (!alone && policy.consumer() == null) {
             expire.setFailuresMax(Integer.MAX_VALUE);
         }
-        for (StatusRange run : state.runs().overdue(clock.nowMs(), EXPIRIES_MAX)) {
-            if (run.status().alone() == alone && !(leavesLast && policy.isLastDelivery(run.status()))) {
+        for (StatusRange run : state.runs()
+                .overdue(clock.nowMs(), EXPIRIES_MAX, status -> !(leavesLast && policy.isLastDelivery(status)))) {
+            if (run.status().alone() == alone) {
                 lapsed.add(groupId, run.status().member());
                 expire.addLeases(LeasedRange.newBuilder()
                         .setRange(OffsetRange.newBuilder().setFrom(run.from()).setTo(run.to()))

@@ -11,6 +11,7 @@ import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
 import io.holdfast.v1.Start;
+import io.holdfast.v1.StreamConsumerConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,12 @@ final class TestQueues implements QueuePolicies {
     HeldKeys held = HeldKeys.NONE;
     boolean deleted;
     boolean retriesInRounds;
+
+    /** With it, a topic stores the reports about the records that the group gives up. */
+    @Nullable
+    StreamConsumerConfig consumer;
+
+    boolean takesReports = true;
 
     /** Only its settings for the backlog count, and whether it is paused. */
     final QueueConfig.Builder backlog = QueueConfig.newBuilder();
@@ -71,7 +78,7 @@ final class TestQueues implements QueuePolicies {
                 "t",
                 new GroupFilter(subjects, ""),
                 BacklogPolicy.of(backlog.build()),
-                null,
+                consumer,
                 HeldKeys.NONE);
     }
 
@@ -88,6 +95,16 @@ final class TestQueues implements QueuePolicies {
     @Override
     public boolean isDeleted(long groupId) {
         return deleted;
+    }
+
+    @Override
+    public boolean storesGivenUp(long groupId) {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<Integer> storeGivenUp(long groupId, List<GivenUp> records) {
+        return CompletableFuture.completedFuture(takesReports ? records.size() : 0);
     }
 
     /** What the node does once per second. */

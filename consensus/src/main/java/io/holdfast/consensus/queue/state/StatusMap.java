@@ -16,6 +16,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -230,7 +231,16 @@ public final class StatusMap {
         return due(leases, clockMs, max);
     }
 
+    /** The same among the ranges that a filter takes. */
+    public List<StatusRange> overdue(long clockMs, int max, Predicate<Status> filter) {
+        return due(leases, clockMs, max, filter);
+    }
+
     private List<StatusRange> due(NavigableSet<Due> set, long clockMs, int max) {
+        return due(set, clockMs, max, any -> true);
+    }
+
+    private List<StatusRange> due(NavigableSet<Due> set, long clockMs, int max, Predicate<Status> filter) {
         List<StatusRange> due = new ArrayList<>();
         for (Due one : set.headSet(new Due(clockMs, Long.MAX_VALUE), true)) {
             if (due.size() == max) {
@@ -240,7 +250,9 @@ public final class StatusMap {
             if (run == null) {
                 throw new IllegalStateException("no run at " + one.from);
             }
-            due.add(run);
+            if (filter.test(run.status())) {
+                due.add(run);
+            }
         }
         return due;
     }
