@@ -35,6 +35,7 @@ final class SessionOutbox {
     /** Those of them that no checkpoint has. Most messages leave before the next one. */
     private final Set<Long> fresh = new HashSet<>();
 
+    private final Map<String, Long> willBytesByUser = new HashMap<>();
     private long bytes;
     private long willBytes;
 
@@ -50,7 +51,7 @@ final class SessionOutbox {
         waiting.put(message.getNumber(), message);
         if (message.getPacketId() == 0) {
             wills.put(message.getClientId(), message.getNumber());
-            willBytes += bytesOf(message);
+            countWill(message, bytesOf(message));
         }
         bytes += bytesOf(message);
     }
@@ -59,7 +60,7 @@ final class SessionOutbox {
         OutboxRow message = Objects.requireNonNull(messages.remove(number));
         waiting.remove(number);
         if (wills.remove(message.getClientId(), number)) {
-            willBytes -= bytesOf(message);
+            countWill(message, -bytesOf(message));
         }
         bytes -= bytesOf(message);
         if (fresh.remove(number)) {
@@ -68,6 +69,12 @@ final class SessionOutbox {
             dirty.add(number);
         }
         return message;
+    }
+
+    private void countWill(OutboxRow will, long change) {
+        willBytes += change;
+        willBytesByUser.merge(
+                will.getMessage().getWillUser(), change, (old, more) -> old + more == 0 ? null : old + more);
     }
 
     /** Returns false if the plan is out of date. */
@@ -175,6 +182,10 @@ final class SessionOutbox {
 
     long bytesWithoutWills() {
         return bytes - willBytes;
+    }
+
+    long willBytesOf(String user) {
+        return willBytesByUser.getOrDefault(user, 0L);
     }
 
     static long bytesOf(OutboxRow message) {

@@ -136,8 +136,13 @@ final class SessionRules {
         if (forSession != SESSION_VERDICT_DONE || !claim.hasWill()) {
             return forSession;
         }
-        if (rows.bytes() + outbox.bytes() >= withReserve(quota) + quota.getOutboxBytes()) {
+        long bytesMax = withReserve(quota) + quota.getOutboxBytes();
+        if (rows.bytes() + outbox.bytes() >= bytesMax) {
             return SESSION_VERDICT_SHARD_FULL;
+        }
+        if (quota.getCountsWillsOfUsers()
+                && roomOfUser(claim.getUser(), outbox.willBytesOf(claim.getUser()), bytesMax) != SESSION_VERDICT_DONE) {
+            return SESSION_VERDICT_USER_FULL;
         }
         long growth = claim.getWill().getSerializedSize()
                 - (before == null ? 0 : before.getWill().getSerializedSize());

@@ -33,6 +33,7 @@ import io.holdfast.internal.v1.SessionSave;
 import io.holdfast.internal.v1.SessionStep;
 import io.holdfast.internal.v1.SessionStepResult;
 import io.holdfast.internal.v1.SessionVerdict;
+import io.holdfast.internal.v1.StoredWill;
 import io.holdfast.internal.v1.SubscriptionPage;
 import io.holdfast.v1.ListSessionsRequest;
 import java.util.ArrayList;
@@ -303,6 +304,32 @@ class SessionTableTest {
 
         assertThat(receive(connect(first, claim(60)).getEpoch(), 1)).isEqualTo(SESSION_VERDICT_DONE);
         assertThat(waiting()).containsExactly("gone", "v1");
+    }
+
+    @Test
+    void shouldLeaveRoomForTheWillsOfOtherUsers() {
+        quota = quota.toBuilder()
+                .setBytes(20_000)
+                .setOutboxBytes(20_000)
+                .setCountsWillsOfUsers(true)
+                .build();
+        SessionVerdict verdict = SESSION_VERDICT_DONE;
+        while (verdict == SESSION_VERDICT_DONE) { // each connection ends the one before it
+            verdict = claimWithWill("ann");
+        }
+
+        assertThat(verdict).isEqualTo(SESSION_VERDICT_USER_FULL);
+        assertThat(claimWithWill("bob")).isEqualTo(SESSION_VERDICT_DONE);
+    }
+
+    private SessionVerdict claimWithWill(String user) {
+        StoredWill.Builder will = will("w", "gone", 0);
+        will.getMessageBuilder().setWillUser(user);
+        return run(
+                        first,
+                        Steps.of(user, 0)
+                                .setClaim(claim(60).setForce(true).setUser(user).setWill(will)))
+                .getVerdict();
     }
 
     @Test

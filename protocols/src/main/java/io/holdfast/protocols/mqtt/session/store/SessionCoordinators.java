@@ -93,6 +93,7 @@ final class SessionCoordinators {
         return SessionQuota.newBuilder()
                 .setBytes(bytes)
                 .setOutboxBytes(Math.max(4 << 20, bytes / 3))
+                .setCountsWillsOfUsers(node.state().image().supports(FeatureLevel.FOURTH))
                 .build();
     }
 

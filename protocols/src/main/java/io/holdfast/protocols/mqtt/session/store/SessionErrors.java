@@ -25,7 +25,7 @@ final class SessionErrors {
             case SESSION_VERDICT_USER_FULL ->
                 Refusal.of(
                         ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
-                        "delete unused sessions of this user, or raise sessions.memory: one user gets three quarters of it");
+                        "delete unused sessions of this user, make room for its waiting wills, or raise sessions.memory: one user gets three quarters of it");
             case SESSION_VERDICT_SESSION_FULL ->
                 Refusal.of(
                         ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
