@@ -3,6 +3,7 @@ package io.holdfast.node.subject.router;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.log.producer.SessionWrites;
@@ -168,6 +169,10 @@ final class AwaitedMessages {
                 : FallbackTopic.forSessions(router.node.state().image(), message.subject);
         if (topic == null) {
             return deliver(message.live(null), false).thenApply(ok -> MessageResult.getDefaultInstance());
+        }
+        if (home == null) {
+            MessageLimits.of(topic.getConfig(), router.node.config().limits())
+                    .checkRecord(RecordSubjects.without(message.stored).sizeInBytes());
         }
         CompletableFuture<PublishResult> stored = new CompletableFuture<>();
         CompletableFuture<MessageResult> answer = stored.thenCompose(result -> {
