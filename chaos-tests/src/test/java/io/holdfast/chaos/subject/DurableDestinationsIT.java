@@ -140,6 +140,22 @@ class DurableDestinationsIT {
     }
 
     @Test
+    void shouldApplyTheSizeLimitOfTheTopicOfSessionsToASubjectWithoutAHome() throws Exception {
+        try (Device device = device("gauge")) {
+            device.subscribe("gauge/#", 1);
+        }
+        client.topics().update("holdfast-mqtt", config -> config.maxMessageBytes(1_000));
+        try {
+            assertThatThrownBy(() -> client.subjects()
+                            .publish(Message.of("gauge.a", "x".repeat(100_000)))
+                            .join())
+                    .hasMessageContaining("the limit is 1000");
+        } finally {
+            client.topics().update("holdfast-mqtt", config -> config.maxMessageBytes(null));
+        }
+    }
+
+    @Test
     void shouldKeepMessagesOfOtherProtocolsForAnAbsentSession() throws Exception {
         try (Device device = device("valve")) {
             device.subscribe("valve/#", 1);
@@ -676,6 +692,27 @@ class DurableDestinationsIT {
             arrived.add(next(queue));
         }
         assertThat(arrived).containsExactly("brief.a=0", "brief.a=1", "brief.a=2");
+    }
+
+    @Test
+    void shouldGoOnAfterARecordThatATemporaryQueueRejectsByItsSize() throws Exception {
+        client.topics()
+                .create(
+                        "wide",
+                        TopicConfig.builder().subjects(List.of("wide.>")).build());
+        String queue = channel.queueDeclare(
+                        "", false, true, true, Map.of("x-max-length-bytes", 100, "x-overflow", "reject-publish"))
+                .getQueue();
+        channel.queueBind(queue, SUBJECTS, "wide.#");
+
+        try (Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of("wide", null, new byte[101]).withSubject("wide.a"))
+                    .join();
+            awaitRelayed("wide");
+            producer.send(record("wide", "wide.a", 2)).join();
+        }
+
+        assertThat(next(queue)).isEqualTo("wide.a=2");
     }
 
     @Test

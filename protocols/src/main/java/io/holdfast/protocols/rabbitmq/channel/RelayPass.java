@@ -3,6 +3,7 @@ package io.holdfast.protocols.rabbitmq.channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
@@ -190,7 +191,7 @@ final class RelayPass {
     private CompletableFuture<PublishOutcome> send(MessageCopy copy, long offset) {
         MessageCopy repeatable = copy instanceof MessageCopy.Logged logged ? logged.withoutOverflow() : copy;
         return copySender.send(sequencer, List.of(repeatable)).thenApply(outcome -> {
-            if (outcome == PublishOutcome.STORED || outcome == PublishOutcome.GONE || isDeadLetter(copy, outcome)) {
+            if (outcome == PublishOutcome.STORED || outcome == PublishOutcome.GONE || isFinal(copy, outcome)) {
                 return outcome;
             }
             misses.merge(
@@ -201,14 +202,22 @@ final class RelayPass {
         });
     }
 
-    /** A temporary queue applies its {@code x-overflow} itself, and would make a further dead letter of each repetition. */
-    private static boolean isDeadLetter(MessageCopy copy, PublishOutcome outcome) {
-        if (outcome != PublishOutcome.REFUSED || !(copy instanceof MessageCopy.Temporary temporary)) {
+    /** Whether a copy that a temporary queue has not stored is not repeated. */
+    private boolean isFinal(MessageCopy copy, PublishOutcome outcome) {
+        if (!(copy instanceof MessageCopy.Temporary temporary)) {
             return false;
         }
+        if (!image.supports(FeatureLevel.FOURTH)) {
+            return true; // a partition stores one cursor, so a new leader would repeat the backlog to all queues
+        }
         QueueSettings settings = QueueSettings.of(temporary.queue().getDeclaration());
-        return settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
+        Long bytesMax = settings.bytesMax();
+        // The queue applies its x-overflow itself. Each repetition would make a further dead letter.
+        boolean isDeadLetter = settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
                 && settings.deadLetterExchange() != null;
+        // Nobody can raise the limits of a temporary queue.
+        boolean neverFits = bytesMax != null && temporary.message().body().size() > bytesMax;
+        return outcome == PublishOutcome.REFUSED && (isDeadLetter || neverFits);
     }
 
     private static String name(MessageCopy copy) {
