@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code nodes}, the first one forwards for all clients. Those of Kafka are then left out, because they need the leader.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("alone") // a thousand clients fill both processors, and the node has time limits for them
 class SlowClientsIT {
     private static final int CLIENTS = Integer.getInteger("holdfast.slow.clients", 1_000);
     private static final int NODES = Integer.getInteger("holdfast.slow.nodes", 1);
