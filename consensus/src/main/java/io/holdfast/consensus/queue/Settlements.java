@@ -13,6 +13,7 @@ import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.QueueSettle;
 import io.holdfast.internal.v1.TransactionStamp;
+import io.holdfast.record.DeadLetterReasons;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.WriteOutcome;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * be in different Raft entries, some of which may fail, so each settlement has its own result.
  */
 final class Settlements {
-    private static final int REASON_CHARACTERS_MAX = 200;
     /** If fewer leases are allowed at a time, a delayed settlement would keep the group or the member waiting. */
     private static final int ROOM_MIN = 100;
 
@@ -204,7 +204,6 @@ final class Settlements {
             LeaseSettlement settlement,
             OffsetRange range,
             @Nullable TransactionStamp transaction) {
-        String reason = settlement.getReason();
         QueueSettle.Builder settle = QueueSettle.newBuilder()
                 .setRange(
                         settlement.getCumulative()
@@ -215,8 +214,7 @@ final class Settlements {
                 .setOutcome(settlement.getOutcome())
                 .setUnseen(settlement.getUnseen())
                 .setEvenIfExpired(settlement.getEvenIfExpired())
-                .setReason(
-                        reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX))
+                .setReason(DeadLetterReasons.shortened(settlement.getReason()))
                 .setFailuresMax(policy.failuresMax())
                 .setDiscardDead(policy.discardDead())
                 .setParkDead(policy.parksDead())

@@ -1,8 +1,8 @@
 package io.holdfast.protocols.rabbitmq.temporary;
 
-import com.google.common.base.Ascii;
 import io.holdfast.node.message.DeadLetterRoute.Cause;
 import io.holdfast.node.task.SerialExecutor;
+import io.holdfast.record.DeadLetterReasons;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,9 +17,6 @@ final class PendingDeadLetters {
     private static final int IN_FLIGHT_MAX = 256;
     /** The queues of a node share the memory for letters on their way. */
     private static final long IN_FLIGHT_BYTES_MAX = 2 << 20;
-
-    /** As in a logged queue. */
-    private static final int REASON_CHARACTERS_MAX = 200;
 
     private final DeadLetterTarget target;
     private final QueueMemory.Share memory;
@@ -43,8 +40,7 @@ final class PendingDeadLetters {
     /** Calls nothing outside, so the queue can hold its lock. {@link #send} must follow. */
     void add(QueuedMessage entry, Cause cause, String reason) {
         if (target.takes(entry.message, cause)) {
-            String start = Ascii.truncate(reason, REASON_CHARACTERS_MAX, "");
-            waiting.add(new Letter(entry, cause, start, () -> memory.giveBack(entry)));
+            waiting.add(new Letter(entry, cause, DeadLetterReasons.shortened(reason), () -> memory.giveBack(entry)));
         } else {
             memory.giveBack(entry);
         }
