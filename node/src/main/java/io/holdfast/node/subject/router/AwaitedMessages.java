@@ -3,7 +3,6 @@ package io.holdfast.node.subject.router;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.log.UserIdRules;
 import io.holdfast.node.log.producer.SessionWrites;
@@ -171,8 +170,7 @@ final class AwaitedMessages {
             return deliver(message.live(null), false).thenApply(ok -> MessageResult.getDefaultInstance());
         }
         if (home == null) {
-            MessageLimits.of(topic.getConfig(), router.node.config().limits())
-                    .checkRecord(RecordSubjects.without(message.stored).sizeInBytes());
+            destinations.checkForFallback(topic, RecordSubjects.without(message.stored));
         }
         CompletableFuture<PublishResult> stored = new CompletableFuture<>();
         CompletableFuture<MessageResult> answer = stored.thenCompose(result -> {

@@ -5,7 +5,6 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.stream.StreamRefusals;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.log.producer.PublisherOrder;
 import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -62,12 +61,7 @@ public final class DurableMessages {
         TopicRow fallback = destination.home() == null
                 ? FallbackTopic.of(router.node.state().image())
                 : null;
-        if (fallback == null) {
-            return destination.check(stored);
-        }
-        MessageLimits limits =
-                MessageLimits.of(fallback.getConfig(), router.node.config().limits());
-        return new Destination(fallback, limits.recordBytes(), null).check(stored);
+        return fallback == null ? destination.check(stored) : destinations.checkForFallback(fallback, stored);
     }
 
     /** As {@link #check}, for a message whose sender will not learn the result. It also applies the fixed rules of a stream. */

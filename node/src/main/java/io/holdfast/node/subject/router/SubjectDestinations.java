@@ -94,11 +94,17 @@ final class SubjectDestinations {
         }
         access.checkPublish(subject, home);
         Principal limited = access.limited(router.rates);
-        if (home == null) {
-            return new Destination(null, router.messageBytesMax(), limited);
-        }
+        return home == null ? new Destination(null, router.messageBytesMax(), limited) : in(home.topic(), limited);
+    }
+
+    /** Like {@link Destination#check}, for a record that the {@link FallbackTopic} stores. Any thread. */
+    int checkForFallback(TopicRow fallback, LogRecord record) {
+        return in(fallback, null).check(record);
+    }
+
+    private Destination in(TopicRow topic, @Nullable Principal limited) {
         MessageLimits limits =
-                MessageLimits.of(home.topic().getConfig(), router.node.config().limits());
-        return new Destination(home.topic(), limits.recordBytes(), limited);
+                MessageLimits.of(topic.getConfig(), router.node.config().limits());
+        return new Destination(topic, limits.recordBytes(), limited);
     }
 }
