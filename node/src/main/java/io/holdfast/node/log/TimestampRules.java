@@ -29,8 +29,9 @@ final class TimestampRules {
         if (topic.getStampAppendTime()) {
             return batches.stream().map(batch -> stamped(batch, nowMs)).toList();
         }
-        if (topic.hasTimestampBeforeMax() || topic.hasTimestampAfterMax()) {
-            batches.forEach(batch -> batch.forEachStored(0, (delta, record) -> check(topic, record, nowMs)));
+        if (hasBounds(topic)) {
+            Bounds bounds = Bounds.of(topic, nowMs);
+            batches.forEach(batch -> batch.forEachStored(0, (delta, record) -> bounds.check(record)));
         }
         return batches;
     }
@@ -41,18 +42,37 @@ final class TimestampRules {
 
     /** @throws Refusal if the topic would keep the record's timestamp, and it is out of bounds */
     static void check(TopicConfig topic, LogRecord record, long nowMs) {
-        long timestampMs = record.timestampMs();
-        boolean isEarly = topic.hasTimestampBeforeMax()
-                && timestampMs < nowMs - Durations.toMillis(topic.getTimestampBeforeMax());
-        boolean isLate =
-                topic.hasTimestampAfterMax() && timestampMs > nowMs + Durations.toMillis(topic.getTimestampAfterMax());
-        if ((isEarly || isLate) && timestampMs != NONE && !topic.getStampAppendTime()) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_INVALID_REQUEST,
-                    "correct the timestamp, or raise the topic's "
-                            + (isEarly ? "timestamp_before_max" : "timestamp_after_max")
-                            + ": a record has " + timestampMs + " ms since 1970, the node's clock has " + nowMs,
-                    Map.of(REFUSED, Long.toString(timestampMs)));
+        if (hasBounds(topic) && !topic.getStampAppendTime()) {
+            Bounds.of(topic, nowMs).check(record);
+        }
+    }
+
+    private static boolean hasBounds(TopicConfig topic) {
+        return topic.hasTimestampBeforeMax() || topic.hasTimestampAfterMax();
+    }
+
+    private record Bounds(long earliestMs, long nowMs, long latestMs) {
+        static Bounds of(TopicConfig topic, long nowMs) {
+            return new Bounds(
+                    topic.hasTimestampBeforeMax()
+                            ? nowMs - Durations.toMillis(topic.getTimestampBeforeMax())
+                            : Long.MIN_VALUE,
+                    nowMs,
+                    topic.hasTimestampAfterMax()
+                            ? nowMs + Durations.toMillis(topic.getTimestampAfterMax())
+                            : Long.MAX_VALUE);
+        }
+
+        void check(LogRecord record) {
+            long timestampMs = record.timestampMs();
+            if ((timestampMs < earliestMs || timestampMs > latestMs) && timestampMs != NONE) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                        "correct the timestamp, or raise the topic's "
+                                + (timestampMs < earliestMs ? "timestamp_before_max" : "timestamp_after_max")
+                                + ": a record has " + timestampMs + " ms since 1970, the node's clock has " + nowMs,
+                        Map.of(REFUSED, Long.toString(timestampMs)));
+            }
         }
     }
 }

@@ -194,10 +194,13 @@ final class CopySender {
                         Supplier<CompletableFuture<PublishOutcome>> whenFull = copy.whenFull();
                         if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {
                             endWith(whenFull.get(), copy.record().sizeInBytes());
-                        } else if (copy.outcome(result) == PublishOutcome.FAILED) {
+                            return;
+                        }
+                        PublishOutcome ofCopy = copy.outcome(result);
+                        if (ofCopy == PublishOutcome.FAILED) {
                             failed(Errors.refusal(result.getError()));
                         } else {
-                            ended(copy.outcome(result));
+                            ended(ofCopy);
                         }
                     },
                     isOutcomeQuick);
