@@ -77,7 +77,13 @@ class DurableDestinationsIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT, RunningCluster.NATS, RunningCluster.AMQP));
+        cluster = EmbeddedCluster.startWith(
+                3,
+                List.of(
+                        RunningCluster.MQTT,
+                        RunningCluster.NATS,
+                        RunningCluster.AMQP,
+                        "temporary.queue-memory=512KiB"));
         client = cluster.connect();
         await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
     }
@@ -713,6 +719,29 @@ class DurableDestinationsIT {
         }
 
         assertThat(next(queue)).isEqualTo("wide.a=2");
+    }
+
+    @Test
+    void shouldGoOnAfterARecordThatExceedsTheMemoryOfATemporaryQueue() throws Exception {
+        client.topics()
+                .create(
+                        "vast",
+                        TopicConfig.builder().subjects(List.of("vast.>")).build());
+        String queue = channel.queueDeclare().getQueue();
+        channel.queueBind(queue, SUBJECTS, "vast.#");
+
+        assertThatThrownBy(() -> client.subjects()
+                        .publish(Message.of("vast.a", "x".repeat(600_000)))
+                        .join())
+                .hasMessageContaining("send a smaller message");
+        try (Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of("vast", null, new byte[600_000]).withSubject("vast.a"))
+                    .join();
+            awaitRelayed("vast");
+            producer.send(record("vast", "vast.a", 2)).join();
+        }
+
+        assertThat(next(queue)).isEqualTo("vast.a=2");
     }
 
     @Test

@@ -105,6 +105,12 @@ public record QueueSettings(
                 .startsWith("reject-publish");
     }
 
+    /** Whether a message that a temporary queue has rejected must not be offered again: it is a dead letter now, or it never fits. */
+    public boolean rejectsForGood(BrokerMessage message) {
+        return (overflow == Overflow.REJECT_PUBLISH_DLX && deadLetterExchange != null)
+                || (bytesMax != null && message.body().size() > bytesMax);
+    }
+
     /** Whether a temporary queue loses messages for which it has no room, instead of failing their publishers. Cheap enough for each message. */
     public static boolean mayLoseMessages(QueueDeclaration declaration) {
         return ActiveMqQueues.isSubscription(declaration);

@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.MessageLimits;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.FallbackTopic;
 import io.holdfast.record.HeaderNames;
@@ -86,7 +87,14 @@ sealed interface MessageCopy {
     }
 
     /** For a temporary queue. */
-    record Temporary(DeclaredQueue queue, BrokerMessage message, Duration delay) implements MessageCopy {}
+    record Temporary(DeclaredQueue queue, BrokerMessage message, Duration delay) implements MessageCopy {
+        /** Whether a further attempt is of no use. Nobody can raise the limits of a temporary queue. */
+        boolean isLastAnswer(PublishOutcome outcome) {
+            return outcome == PublishOutcome.UNFIT
+                    || (outcome == PublishOutcome.REFUSED
+                            && QueueSettings.of(queue.getDeclaration()).rejectsForGood(message));
+        }
+    }
 
     /** For the subscribers of a subject, or for the consumer of a direct reply. */
     record Live(LiveMessage message) implements MessageCopy {}

@@ -46,6 +46,7 @@ enum PublishOutcome {
             case STORED -> STORED;
             case REFUSED -> REFUSED;
             case NO_ROOM -> NO_ROOM;
+            case TOO_LARGE -> UNFIT;
             case GONE -> GONE;
         };
     }

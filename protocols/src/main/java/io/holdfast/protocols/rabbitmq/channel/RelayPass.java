@@ -9,7 +9,6 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.ReplicaRecords;
 import io.holdfast.node.task.FutureSequencer;
@@ -204,20 +203,9 @@ final class RelayPass {
 
     /** Whether a copy that a temporary queue has not stored is not repeated. */
     private boolean isFinal(MessageCopy copy, PublishOutcome outcome) {
-        if (!(copy instanceof MessageCopy.Temporary temporary)) {
-            return false;
-        }
-        if (!image.supports(FeatureLevel.FOURTH)) {
-            return true; // a partition stores one cursor, so a new leader would repeat the backlog to all queues
-        }
-        QueueSettings settings = QueueSettings.of(temporary.queue().getDeclaration());
-        Long bytesMax = settings.bytesMax();
-        // The queue applies its x-overflow itself. Each repetition would make a further dead letter.
-        boolean isDeadLetter = settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
-                && settings.deadLetterExchange() != null;
-        // Nobody can raise the limits of a temporary queue.
-        boolean neverFits = bytesMax != null && temporary.message().body().size() > bytesMax;
-        return outcome == PublishOutcome.REFUSED && (isDeadLetter || neverFits);
+        // At level 3 a partition stores one cursor, so a new leader would repeat the backlog to all queues.
+        return copy instanceof MessageCopy.Temporary temporary
+                && (!image.supports(FeatureLevel.FOURTH) || temporary.isLastAnswer(outcome));
     }
 
     private static String name(MessageCopy copy) {

@@ -46,13 +46,18 @@ final class QueueContents {
     /**
      * False if the queue has reached a limit of its declaration.
      *
-     * @throws Refusal OVERLOADED if no memory is left
+     * @throws Refusal OVERLOADED if no memory is left; RECORD_TOO_LARGE if the message would not fit even into an empty queue
      */
     boolean add(BrokerMessage message, Duration delay, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
         QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare());
         boolean mayEvict = dropsOldest && deadLetters.takesEvicted();
         while (!memory.take(entry)) {
+            if (memory.neverFits(entry)) {
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                        "send a smaller message: this one exceeds the memory of the temporary queue");
+            }
             if (!mayEvict || !canMakeRoom(entry)) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_OVERLOADED,

@@ -122,6 +122,10 @@ final class QueueMemory {
             return queueBytes.get() + entry.bytes - limits.queueBytesMax();
         }
 
+        boolean neverFits(QueuedMessage entry) {
+            return entry.bytes > Math.min(limits.queueBytesMax(), limits.nodeBytesMax());
+        }
+
         private boolean fitsNode(QueuedMessage entry) {
             long used = node.used();
             if (used == 0) {

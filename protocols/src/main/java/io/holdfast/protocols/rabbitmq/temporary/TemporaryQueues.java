@@ -63,6 +63,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         REFUSED,
         /** The queue has no memory left, or its node did not answer in time. */
         NO_ROOM,
+        /** The message alone exceeds the memory of the queue. */
+        TOO_LARGE,
         /** The queue no longer exists, or its subscriber may miss messages and has missed this one. */
         GONE
     }
@@ -108,7 +110,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         }
         QueueDeclaration declaration = queue.getDeclaration();
         return offer(queue, message, delay)
-                .thenCompose(added -> added == Added.NO_ROOM
+                .thenCompose(added -> added == Added.NO_ROOM || added == Added.TOO_LARGE
                         ? new DeadLetterTarget(declaration, QueueSettings.of(declaration), shared)
                                 .storeMissed(message)
                                 .thenApply(over -> missed(queue))
@@ -137,7 +139,11 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
             if (reason == ErrorReason.ERROR_REASON_UNAVAILABLE) {
                 metrics.refusedBetweenNodes.inc();
             }
-            return reason == ErrorReason.ERROR_REASON_QUEUE_NOT_FOUND ? Added.GONE : Added.NO_ROOM;
+            return switch (reason) {
+                case ERROR_REASON_QUEUE_NOT_FOUND -> Added.GONE;
+                case ERROR_REASON_RECORD_TOO_LARGE -> Added.TOO_LARGE;
+                default -> Added.NO_ROOM;
+            };
         });
     }
 
