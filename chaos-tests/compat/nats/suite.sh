@@ -23,6 +23,7 @@ mkdir tmp
 # The compiler takes EmbeddedNode from the source path, because the nodes' jars do not include it.
 find "$suite/src" src -name '*.java' -exec "${bin}javac" -J-XX:TieredStopAtLevel=1 -d classes -encoding UTF-8 -proc:none -nowarn -XDsuppressNotes \
   -cp "$path" -sourcepath "$root/testing/src/main/java" {} +
-exec "${bin}java" -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dfile.encoding=UTF-8 -Djava.io.tmpdir="$PWD/tmp" \
+# With the optimizing compiler: a test must generate two RSA keys within the 5 s for which its certificate is valid.
+exec "${bin}java" -Xmx1g -XX:+UseSerialGC -Dfile.encoding=UTF-8 -Djava.io.tmpdir="$PWD/tmp" \
   -Dlogback.configurationFile=holdfast-logback.xml -Dholdfast.log=WARN \
   -cp "$path" io.holdfast.natssuite.SuiteRun "$here/suite.txt" "$@" 2> suite.log
