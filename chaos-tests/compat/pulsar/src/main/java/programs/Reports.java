@@ -59,7 +59,8 @@ final class Reports {
     static Object seekPastTheEnd(Topic topic) throws Exception {
         topic.send("a");
         var reader = topic.reader(MessageId.earliest).create();
-        // The client adds a message to its queue on another thread, which can happen after a seek has emptied the queue.
+        // The client adds a message to its queue on another thread, which can happen after a seek has emptied the
+        // queue.
         reader.readNext(30, SECONDS);
         reader.seek(System.currentTimeMillis() + 60_000);
         return reader.hasMessageAvailable();

@@ -10,6 +10,10 @@ import io.holdfast.client.QueueGroupConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.apache.pulsar.client.api.AuthenticationFactory;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.apache.pulsar.common.api.proto.Schema;
@@ -34,6 +38,34 @@ class TenantPulsarIT extends TenantConnections {
         assertThat(secured.pulsarAdmin("Bearer wrong").send("GET" + TOPICS, "").statusCode())
                 .isEqualTo(401);
         secured.pulsarAdmin("Bearer " + key).ok("GET" + TOPICS, "");
+    }
+
+    @Test
+    void shouldServeTheJavaClientWithThePermissionsAndTheSettingsOfTheManual() throws IOException {
+        for (String command : DocumentedSection.of("protocols/pulsar.md", "Use TLS and log in")
+                .commands()) {
+            administer(command.replace(SHOP, "till"));
+        }
+        String key = client.security().createApiKey("till", "for a test", null).secret();
+
+        try (PulsarClient pulsar = PulsarClient.builder()
+                        .serviceUrl("pulsar+ssl://" + cluster.pulsarAddress(NODE))
+                        .tlsTrustCertsFilePath(
+                                cluster.certificates().resolve("ca.crt").toString())
+                        .enableTlsHostnameVerification(true)
+                        .authentication(AuthenticationFactory.token(key))
+                        .build();
+                Consumer<byte[]> consumer = pulsar.newConsumer()
+                        .topic("orders")
+                        .subscriptionName("billing")
+                        .subscribe();
+                Producer<byte[]> producer = pulsar.newProducer().topic("orders").create()) {
+            producer.send("order 1".getBytes(ISO_8859_1));
+
+            assertThat(consumer.receiveAsync().thenApply(message -> new String(message.getValue(), ISO_8859_1)))
+                    .succeedsWithin(RunningCluster.PATIENCE)
+                    .isEqualTo("order 1");
+        }
     }
 
     @Test
