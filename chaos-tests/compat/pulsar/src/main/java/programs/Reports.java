@@ -59,8 +59,7 @@ final class Reports {
     static Object seekPastTheEnd(Topic topic) throws Exception {
         topic.send("a");
         var reader = topic.reader(MessageId.earliest).create();
-        // The client adds a message to its queue on another thread, which can happen after a seek has emptied the
-        // queue.
+        // Otherwise another thread of the client could add the message to its queue after the seek has emptied it.
         reader.readNext(30, SECONDS);
         reader.seek(System.currentTimeMillis() + 60_000);
         return reader.hasMessageAvailable();
