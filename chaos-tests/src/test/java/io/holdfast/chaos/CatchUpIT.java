@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -209,13 +210,15 @@ class CatchUpIT extends FreshTopic {
 
     @Test
     void shouldFindATopicThatWasCreatedWhileTheNodeWasPaused() throws Exception {
-        int node = 1 + cluster.metadataLeader(client) % 3;
+        int leader = cluster.metadataLeader(client);
+        int node = 1 + leader % 3;
         TopicServiceGrpc.TopicServiceFutureStub topics = TopicServiceGrpc.newFutureStub(cluster.channel(node));
         topics.listTopics(ListTopicsRequest.getDefaultInstance()).get(120, TimeUnit.SECONDS); // it is connected
         cluster.freeze(node);
         ListenableFuture<GetTopicResponse> asked;
-        try {
-            client.topics().create(TOPIC, 1, 3);
+        // The shared client may ask the paused node first, and does not repeat a creation whose outcome it cannot know.
+        try (HoldfastClient ofLeader = HoldfastClient.connect(cluster.address(leader))) {
+            ofLeader.topics().create(TOPIC, 1, 3);
             asked = topics.getTopic(GetTopicRequest.newBuilder().setName(TOPIC).build());
         } finally {
             cluster.goOn(node); // the request is the first that it sees, before any news
