@@ -3,6 +3,7 @@ package io.holdfast.chaos;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 
 import com.rabbitmq.client.Channel;
+import io.holdfast.client.Position;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,5 +38,13 @@ abstract class AmqpCluster extends HealthyCluster {
         Channel channel = channel(node);
         channel.confirmSelect();
         return channel;
+    }
+
+    static void awaitRecords(String topic, long count) {
+        RunningCluster.await(
+                count + " records in " + topic,
+                PATIENCE,
+                () -> !client.topics().list(topic).isEmpty()
+                        && client.topics().offsets(topic, Position.latest()).get(0) == count);
     }
 }

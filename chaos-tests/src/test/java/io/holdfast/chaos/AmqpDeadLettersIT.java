@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Delivery;
-import io.holdfast.client.Position;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.v1.GetRoutesRequest;
 import io.holdfast.v1.RouteServiceGrpc;
@@ -79,14 +78,6 @@ class AmqpDeadLettersIT extends AmqpCluster {
             arrived.add(new String(next(deliveries).getBody(), UTF_8));
         }
         assertThat(arrived).isEqualTo(Set.copyOf(texts));
-    }
-
-    private static void awaitRecords(String topic, long count) {
-        RunningCluster.await(
-                count + " records in " + topic,
-                PATIENCE,
-                () -> !client.topics().list(topic).isEmpty()
-                        && client.topics().offsets(topic, Position.latest()).get(0) == count);
     }
 
     private static List<String> drainingTopics(int node) {

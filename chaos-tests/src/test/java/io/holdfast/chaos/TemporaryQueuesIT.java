@@ -12,6 +12,7 @@ import com.rabbitmq.client.Delivery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -175,6 +176,34 @@ class TemporaryQueuesIT extends AmqpCluster {
             channel.basicPublish("", queue, null, new byte[100]);
             next(deliveries);
         }
+    }
+
+    @Test
+    @Order(3)
+    void shouldKeepADeadLetterThatExceedsTheMemoryOfItsNextQueue() throws Exception {
+        String target = declare(confirming(1));
+        Channel channel = publisher(2, target);
+        channel.queueDeclare(
+                "source",
+                true,
+                false,
+                false,
+                Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", target));
+        channel.basicPublish("", "source", null, new byte[5 << 20]);
+        channel.basicPublish("", "source", null, new byte[1]);
+        channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+
+        BlockingQueue<Delivery> deliveries = consume(channel, "source", false);
+        channel.basicReject(next(deliveries).getEnvelope().getDeliveryTag(), false);
+        channel.basicReject(next(deliveries).getEnvelope().getDeliveryTag(), false);
+
+        assertThat(next(consume(channel, target, true)).getBody()).hasSize(1);
+        awaitRecords("source.declared.dlq", 1);
+        assertThat(client.deadLetters("source", "declared").list())
+                .extracting(letter -> letter.record().value().length)
+                .containsExactly(5 << 20);
+        channel.queueDelete(target);
+        awaitNothingLeft();
     }
 
     @Test
