@@ -31,9 +31,14 @@ public record MessageLimits(int recordBytes, int batchBytes) {
 
     /** @throws Refusal if a record of this size is too large */
     public void checkRecord(long bytes) {
-        if (bytes > recordBytes) {
-            throw BatchCheck.tooLarge("split the record: its key, value and headers have " + bytes
-                    + " bytes, the limit is " + recordBytes);
+        checkRecord(bytes, recordBytes);
+    }
+
+    /** The same with a given limit, because a message may have no topic. */
+    public static void checkRecord(long bytes, int bytesMax) {
+        if (bytes > bytesMax) {
+            throw BatchCheck.tooLarge(
+                    "split the record: its key, value and headers have " + bytes + " bytes, the limit is " + bytesMax);
         }
     }
 

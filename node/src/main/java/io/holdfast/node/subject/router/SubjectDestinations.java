@@ -10,7 +10,6 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Principal;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.Subject;
-import io.holdfast.v1.ErrorReason;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +37,7 @@ final class SubjectDestinations {
         int check(LogRecord record) {
             PreparedRules.checkUnmarked(record);
             long bytes = record.sizeInBytes();
-            if (bytes > bytesMax) {
-                throw Refusal.of(
-                        ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
-                        "split the message: its key, value and headers have " + bytes + " bytes, the limit is "
-                                + bytesMax);
-            }
+            MessageLimits.checkRecord(bytes, bytesMax);
             return (int) bytes;
         }
     }
