@@ -8,6 +8,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
@@ -497,6 +498,15 @@ class ArchitectureTest {
                 .accessTargetWhere(DescribedPredicate.describe(
                         "the clock of the system is read instead of WallClock",
                         access -> systemClocks.contains(access.getTarget().getFullName())))
+                .check(classes);
+    }
+
+    /** Guava's method can split a surrogate pair. */
+    @Test
+    void shouldCutTextsWithTruncation() {
+        noClasses()
+                .should()
+                .callMethod(Ascii.class, "truncate", CharSequence.class, int.class, String.class)
                 .check(classes);
     }
 

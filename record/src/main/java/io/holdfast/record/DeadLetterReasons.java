@@ -6,11 +6,8 @@ public final class DeadLetterReasons {
 
     private DeadLetterReasons() {}
 
-    /** The part that a dead letter keeps. It does not end within a character. */
+    /** The part that a dead letter keeps. */
     public static String shortened(String reason) {
-        if (reason.length() <= CHARACTERS_MAX) {
-            return reason;
-        }
-        return reason.substring(0, CHARACTERS_MAX - (Character.isLowSurrogate(reason.charAt(CHARACTERS_MAX)) ? 1 : 0));
+        return Truncation.cut(reason, CHARACTERS_MAX);
     }
 }

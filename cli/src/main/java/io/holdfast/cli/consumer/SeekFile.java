@@ -1,11 +1,11 @@
 package io.holdfast.cli.consumer;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.holdfast.client.Position;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.node.config.Numbers;
+import io.holdfast.record.Truncation;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class SeekFile {
                 .splitToList(line);
         if (words.size() != 3) {
             throw new IllegalArgumentException(
-                    "write TOPIC PARTITION OFFSET with spaces between them, not " + Ascii.truncate(line, 100, "..."));
+                    "write TOPIC PARTITION OFFSET with spaces between them, not " + Truncation.abbreviate(line, 100));
         }
         int partition = (int) Numbers.whole(words.get(1), 0, Integer.MAX_VALUE);
         SeekTarget target = new SeekTarget(

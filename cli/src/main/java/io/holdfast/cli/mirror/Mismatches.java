@@ -1,12 +1,12 @@
 package io.holdfast.cli.mirror;
 
-import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
+import io.holdfast.record.Truncation;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -162,6 +162,6 @@ final class Mismatches {
     }
 
     private static String brief(Value value) {
-        return Ascii.truncate(value.text, VALUE_CHARACTERS_MAX, "...");
+        return Truncation.abbreviate(value.text, VALUE_CHARACTERS_MAX);
     }
 }

@@ -3,7 +3,6 @@ package io.holdfast.cli.session;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
@@ -12,6 +11,7 @@ import io.holdfast.client.ConnectedClient;
 import io.holdfast.client.ConnectedConsumer;
 import io.holdfast.client.ConnectionDescription;
 import io.holdfast.client.ConnectionSummary;
+import io.holdfast.record.Truncation;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class ConnectionText {
     }
 
     private static String cell(String text) {
-        return text.isEmpty() ? "-" : Ascii.truncate(text, CELL_CHARACTERS_MAX, "...");
+        return text.isEmpty() ? "-" : Truncation.abbreviate(text, CELL_CHARACTERS_MAX);
     }
 
     public static String seconds(@Nullable Duration time) {

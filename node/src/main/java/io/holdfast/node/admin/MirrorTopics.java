@@ -1,6 +1,5 @@
 package io.holdfast.node.admin;
 
-import com.google.common.base.Ascii;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.metadata.FeatureLevel;
@@ -22,6 +21,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.BackupSources;
+import io.holdfast.record.Truncation;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.FollowSourceRequest;
 import io.holdfast.v1.MirrorRole;
@@ -161,7 +161,7 @@ public final class MirrorTopics {
                         .setProgress(progress.toBuilder()
                                 .clearLag()
                                 .clearSilence()
-                                .setProblem(Ascii.truncate(progress.getProblem(), PROBLEM_CHARACTERS_MAX, "..."))));
+                                .setProblem(Truncation.abbreviate(progress.getProblem(), PROBLEM_CHARACTERS_MAX))));
         return node.metadata()
                 .submit(MetadataCommand.newBuilder().setReportMirrors(command).build(), context.left());
     }

@@ -1,7 +1,7 @@
 package io.holdfast.node.config;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
+import io.holdfast.record.Truncation;
 
 /** Methods that the parsers of user input share. */
 final class ValueParsing {
@@ -21,7 +21,7 @@ final class ValueParsing {
 
     /** @param cause continues a sentence that starts with the text */
     static IllegalArgumentException wrong(String text, String cause) {
-        String shown = CharMatcher.javaIsoControl().replaceFrom(Ascii.truncate(text, CHARACTERS_MAX, "..."), ' ');
+        String shown = CharMatcher.javaIsoControl().replaceFrom(Truncation.abbreviate(text, CHARACTERS_MAX), ' ');
         return new IllegalArgumentException("'" + shown + "' " + cause);
     }
 }

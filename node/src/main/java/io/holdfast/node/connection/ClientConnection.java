@@ -3,6 +3,7 @@ package io.holdfast.node.connection;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.record.Truncation;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.ClientIdentity;
 import io.holdfast.v1.ConnectionStatus;
@@ -71,10 +72,7 @@ public final class ClientConnection {
 
     /** A name as the registry keeps it. */
     public static String shortened(String name) {
-        return name.length() <= NAME_CHARACTERS_MAX
-                ? name
-                : name.substring(
-                        0, NAME_CHARACTERS_MAX - (Character.isLowSurrogate(name.charAt(NAME_CHARACTERS_MAX)) ? 1 : 0));
+        return Truncation.cut(name, NAME_CHARACTERS_MAX);
     }
 
     public String id() {

@@ -1,6 +1,6 @@
 package io.holdfast.node.message;
 
-import com.google.common.base.Ascii;
+import io.holdfast.record.Truncation;
 import io.holdfast.text.Printable;
 import java.util.HashSet;
 import java.util.Set;
@@ -33,6 +33,6 @@ public final class IgnoredArguments {
     }
 
     private static String shown(String text) {
-        return Ascii.truncate(Printable.of(text), CHARACTERS_MAX, "...");
+        return Truncation.abbreviate(Printable.of(text), CHARACTERS_MAX);
     }
 }

@@ -1,8 +1,8 @@
 package io.holdfast.node.schema;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.SchemaError;
 import java.util.Map;
@@ -31,8 +31,8 @@ final class SchemaRefusals {
     }
 
     static String shortened(String message) {
-        return Ascii.truncate(
-                message, CharMatcher.ascii().matchesAllOf(message) ? ASCII_CHARS_MAX : OTHER_CHARS_MAX, "...");
+        return Truncation.abbreviate(
+                message, CharMatcher.ascii().matchesAllOf(message) ? ASCII_CHARS_MAX : OTHER_CHARS_MAX);
     }
 
     static Refusal invalid(String why) {

@@ -2,11 +2,11 @@ package io.holdfast.node.security;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Ascii;
 import io.holdfast.node.request.Audit;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.Truncation;
 import io.holdfast.record.WallClock;
 import io.holdfast.text.Printable;
 import java.util.List;
@@ -74,6 +74,6 @@ public final class AuditLog implements Audit {
     }
 
     private static String shortened(String text) {
-        return Ascii.truncate(text, CHARACTERS_MAX, "...");
+        return Truncation.abbreviate(text, CHARACTERS_MAX);
     }
 }

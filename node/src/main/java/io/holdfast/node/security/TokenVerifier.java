@@ -1,6 +1,5 @@
 package io.holdfast.node.security;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.util.concurrent.RateLimiter;
 import com.nimbusds.jose.JOSEException;
@@ -15,6 +14,7 @@ import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.holdfast.node.config.NodeConfig.Tokens;
+import io.holdfast.record.Truncation;
 import java.io.Closeable;
 import java.text.ParseException;
 import java.util.Set;
@@ -98,7 +98,7 @@ public final class TokenVerifier implements Closeable {
         } catch (ParseException | BadJOSEException | JOSEException e) {
             if (logged.tryAcquire()) {
                 String cause = CharMatcher.javaIsoControl().removeFrom(String.valueOf(e.getMessage()));
-                LOG.info("refused a token: {}", Ascii.truncate(cause, 200, "..."));
+                LOG.info("refused a token: {}", Truncation.abbreviate(cause, 200));
             }
             return null;
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class NatsErrors {
 
     /** The text may contain a client's bytes. They cannot end the line. */
     static byte[] line(String text) {
-        String bounded = text.length() > CHARACTERS_MAX ? text.substring(0, CHARACTERS_MAX) : text;
+        String bounded = Truncation.cut(text, CHARACTERS_MAX);
         return ("-ERR '" + CharMatcher.javaIsoControl().replaceFrom(bounded, '?') + "'\r\n").getBytes(UTF_8);
     }
 

@@ -2,8 +2,8 @@ package io.holdfast.protocols.nsq;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
+import io.holdfast.record.Truncation;
 import java.io.IOException;
 
 /**
@@ -51,7 +51,7 @@ record NsqIdentity(
     }
 
     private static String text(JsonNode json, String field) {
-        return Ascii.truncate(json.path(field).asText(), TEXT_CHARACTERS_MAX, "...");
+        return Truncation.abbreviate(json.path(field).asText(), TEXT_CHARACTERS_MAX);
     }
 
     private static long millis(JsonNode json, String field, long ifZero, long max) {

@@ -14,7 +14,6 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.io.BaseEncoding;
@@ -25,6 +24,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.PublishToExchangeRequest;
 import io.holdfast.v1.Record;
@@ -116,7 +116,7 @@ final class RequestJson {
     }
 
     private static String shortened(String message) {
-        return Ascii.truncate(CharMatcher.whitespace().collapseFrom(message, ' '), MESSAGE_CHARACTERS_MAX, "...");
+        return Truncation.abbreviate(CharMatcher.whitespace().collapseFrom(message, ' '), MESSAGE_CHARACTERS_MAX);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.holdfast.node.schema.format;
 
-import com.google.common.base.Ascii;
+import io.holdfast.record.Truncation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -61,6 +61,6 @@ public final class SchemaWalk {
 
     /** A user's name or value, as part of a message. */
     public static String shortened(Object value) {
-        return Ascii.truncate(value.toString(), QUOTED_CHARS_MAX, "...");
+        return Truncation.abbreviate(value.toString(), QUOTED_CHARS_MAX);
     }
 }

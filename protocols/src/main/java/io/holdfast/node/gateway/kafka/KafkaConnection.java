@@ -11,6 +11,7 @@ import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import io.holdfast.node.gateway.kafka.wire.KafkaRequest;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.KafkaContext;
+import io.holdfast.record.Truncation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.EnumSet;
@@ -70,7 +71,7 @@ final class KafkaConnection implements GatewayConnection.Protocol {
 
     /** Keeps only the start of a name, because a client can make it long. */
     void noteSoftware(String name) {
-        software = name.substring(0, Math.min(name.length(), SOFTWARE_CHARACTERS_MAX));
+        software = Truncation.cut(name, SOFTWARE_CHARACTERS_MAX);
     }
 
     KafkaProduce produce() {

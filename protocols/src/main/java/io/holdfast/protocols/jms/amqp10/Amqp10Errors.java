@@ -1,8 +1,8 @@
 package io.holdfast.protocols.jms.amqp10;
 
-import com.google.common.base.Ascii;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class Amqp10Errors {
     }
 
     static ErrorCondition of(Symbol condition, String text) {
-        return new ErrorCondition(condition, Ascii.truncate(text, CHARACTERS_MAX, "..."));
+        return new ErrorCondition(condition, Truncation.abbreviate(text, CHARACTERS_MAX));
     }
 
     static ErrorCondition ofCommit(Throwable failure) {

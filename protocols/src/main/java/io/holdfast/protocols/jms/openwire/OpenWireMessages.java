@@ -1,6 +1,5 @@
 package io.holdfast.protocols.jms.openwire;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -15,6 +14,7 @@ import io.holdfast.protocols.jms.JmsMessage;
 import io.holdfast.protocols.jms.JmsValues;
 import io.holdfast.protocols.jms.OpenWireValues;
 import io.holdfast.record.HeaderNames;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TypedValue;
 import java.io.IOException;
@@ -179,7 +179,7 @@ final class OpenWireMessages {
     }
 
     private static @Nullable String field(@Nullable String text) {
-        return text == null ? null : Ascii.truncate(text, FIELD_CHARACTERS_MAX, "");
+        return text == null ? null : Truncation.cut(text, FIELD_CHARACTERS_MAX);
     }
 
     /**

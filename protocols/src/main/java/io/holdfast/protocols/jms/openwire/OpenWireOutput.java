@@ -1,7 +1,6 @@
 package io.holdfast.protocols.jms.openwire;
 
 import com.codahale.metrics.Counter;
-import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
@@ -9,6 +8,7 @@ import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.message.MessageSelector;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.jms.JmsSession;
+import io.holdfast.record.Truncation;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.InvalidSelectorException;
 import jakarta.jms.JMSException;
@@ -98,6 +98,6 @@ final class OpenWireOutput {
     }
 
     static String text(Refusal refusal) {
-        return Ascii.truncate(refusal.message(), ERROR_CHARACTERS_MAX, "...");
+        return Truncation.abbreviate(refusal.message(), ERROR_CHARACTERS_MAX);
     }
 }

@@ -1,7 +1,7 @@
 package io.holdfast.protocols.mqtt.wire;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
+import io.holdfast.record.Truncation;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttConnAckVariableHeader;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
@@ -128,7 +128,7 @@ record ReplyPackets(MqttVersion version, long packetBytesMax, boolean wantsProbl
 
     /** For a text that can quote the client. */
     static String printable(String text) {
-        return PRINTABLE.negate().replaceFrom(Ascii.truncate(text, REASON_CHARS_MAX, "..."), '?');
+        return PRINTABLE.negate().replaceFrom(Truncation.abbreviate(text, REASON_CHARS_MAX), '?');
     }
 
     private static MqttFixedHeader header(MqttMessageType type) {

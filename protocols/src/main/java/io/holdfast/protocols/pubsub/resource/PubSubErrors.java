@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.util.HashMap;
@@ -60,7 +61,7 @@ public final class PubSubErrors {
         String message = refusal.message();
         com.google.rpc.Status.Builder status = com.google.rpc.Status.newBuilder()
                 .setCode(code(refusal).value())
-                .setMessage(message.substring(0, Math.min(message.length(), MESSAGE_CHARACTERS_MAX)));
+                .setMessage(Truncation.cut(message, MESSAGE_CHARACTERS_MAX));
         String reason = refusal.facts().get(REASON);
         if (reason != null) {
             status.addDetails(Any.pack(ErrorInfo.newBuilder()

@@ -2,6 +2,7 @@ package io.holdfast.protocols.pubsub.resource;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.record.ProjectNames;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.SubscriptionEntry;
 import io.holdfast.v1.TopicEntry;
 import java.util.UUID;
@@ -93,8 +94,7 @@ public record ResourceName(String project, Kind kind, String id) {
     }
 
     private static Refusal invalid(String advice, String text) {
-        return Refusal.invalid(
-                advice + ": '" + text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS_MAX)) + "' is invalid");
+        return Refusal.invalid(advice + ": '" + Truncation.cut(text, SHOWN_CHARACTERS_MAX) + "' is invalid");
     }
 
     @Override

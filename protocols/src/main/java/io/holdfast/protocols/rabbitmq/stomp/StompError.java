@@ -1,10 +1,10 @@
 package io.holdfast.protocols.rabbitmq.stomp;
 
-import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.record.Truncation;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class StompError extends RuntimeException {
     private StompError(String title, String detail, boolean isFatal) {
         super(title, null, false, false);
         this.title = title;
-        this.detail = Ascii.truncate(detail, DETAIL_CHARACTERS_MAX, "...");
+        this.detail = Truncation.abbreviate(detail, DETAIL_CHARACTERS_MAX);
         this.isFatal = isFatal;
     }
 

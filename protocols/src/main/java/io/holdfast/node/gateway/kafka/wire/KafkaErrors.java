@@ -1,11 +1,11 @@
 package io.holdfast.node.gateway.kafka.wire;
 
-import com.google.common.base.Ascii;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.RecordBatch;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
@@ -88,7 +88,7 @@ public final class KafkaErrors {
     /** The text that goes with a code. */
     public static String message(Throwable failure) {
         // A message can repeat a name from the request, and a longer text cannot be encoded.
-        return Ascii.truncate(Errors.refusal(failure).message(), MESSAGE_CHARACTERS_MAX, "...");
+        return Truncation.abbreviate(Errors.refusal(failure).message(), MESSAGE_CHARACTERS_MAX);
     }
 
     /** For calls about the cluster, and for those that operators make about groups. */
