@@ -91,7 +91,6 @@ final class MessageSender {
                         : new HoldfastException(ErrorReason.INTERNAL, WriteOutcome.UNKNOWN, "report this bug: " + e);
                 call.forEach(message -> fail(message, failure));
                 if (failure.isRetryable()) {
-                    calls.preferAnother();
                     expire(failure);
                 }
             }

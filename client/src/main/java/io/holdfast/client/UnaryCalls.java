@@ -116,6 +116,10 @@ final class UnaryCalls {
                     continue;
                 }
                 HoldfastException failure = GrpcErrors.of(e);
+                if (failure.isRetryable() && (better == null || better.equals(preferredOf(addresses)))) {
+                    preferAnother(); // also if this call ends here: the caller's next one must not wait for a paused
+                                     // node
+                }
                 boolean certain = failure.outcome() == WriteOutcome.NOT_APPLIED;
                 boolean again = failure.isRetryable() && (repeatable || certain);
                 if (!again || System.nanoTime() > deadline || connections.isClosed()) {
@@ -126,9 +130,6 @@ final class UnaryCalls {
                 }
                 maybeDone |= !certain;
                 refusal = isRefusal(e) ? failure : refusal;
-                if (better == null || better.equals(preferredOf(addresses))) {
-                    preferred.incrementAndGet();
-                }
                 better = null;
                 connections.retryNow(preferredOf(addresses));
                 pause();

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ConnectivityState;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +42,24 @@ class SilentNodeTest {
             call.to().onCompleted();
             assertThat(call.request().getRecords(0).getSubject()).isEqualTo("a.b");
         }
+    }
+
+    @Test
+    void shouldAskAnotherNodeAfterACallThatGotNoAnswer() {
+        List<String> asked = new ArrayList<>();
+        try (Connections connections = new Connections(
+                ClientSettings.builder(address + "," + node.address()).build())) {
+            UnaryCalls calls = new UnaryCalls(connections, Duration.ofMinutes(1));
+            for (int call = 0; call < 2; call++) {
+                assertThatThrownBy(() -> calls.call(false, null, channel -> {
+                            asked.add(channel.authority());
+                            throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+                        }))
+                        .hasMessageContaining("no answer came before the deadline");
+            }
+        }
+
+        assertThat(asked).containsExactly(address, node.address());
     }
 
     @Test
