@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.holdfast.cli.local.LocalCluster;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -14,6 +13,7 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueLeases;
 import io.holdfast.client.RecordPosition;
 import io.holdfast.client.Settlement;
+import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.GetTopicRequest;
 import io.holdfast.v1.GetTopicResponse;
 import io.holdfast.v1.ListTopicsRequest;
@@ -216,9 +216,11 @@ class CatchUpIT extends FreshTopic {
         topics.listTopics(ListTopicsRequest.getDefaultInstance()).get(120, TimeUnit.SECONDS); // it is connected
         cluster.freeze(node);
         ListenableFuture<GetTopicResponse> asked;
-        // The shared client may ask the paused node first, and does not repeat a creation whose outcome it cannot know.
-        try (HoldfastClient ofLeader = HoldfastClient.connect(cluster.address(leader))) {
-            ofLeader.topics().create(TOPIC, 1, 3);
+        try {
+            // The client may ask the paused node first, and does not repeat a creation with an unknown outcome.
+            TopicServiceGrpc.newFutureStub(cluster.channel(leader))
+                    .createTopic(CreateTopicRequest.newBuilder().setName(TOPIC).build())
+                    .get(120, TimeUnit.SECONDS);
             asked = topics.getTopic(GetTopicRequest.newBuilder().setName(TOPIC).build());
         } finally {
             cluster.goOn(node); // the request is the first that it sees, before any news
