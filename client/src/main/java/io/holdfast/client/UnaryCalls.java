@@ -117,8 +117,8 @@ final class UnaryCalls {
                 }
                 HoldfastException failure = GrpcErrors.of(e);
                 if (failure.isRetryable() && (better == null || better.equals(preferredOf(addresses)))) {
-                    preferAnother(); // also if this call ends here: the caller's next one must not wait for a paused
-                                     // node
+                    // Also if this call ends here, so that the next one does not wait for a paused node again.
+                    preferAnother();
                 }
                 boolean certain = failure.outcome() == WriteOutcome.NOT_APPLIED;
                 boolean again = failure.isRetryable() && (repeatable || certain);

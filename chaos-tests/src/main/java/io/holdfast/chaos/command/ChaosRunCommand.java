@@ -241,7 +241,7 @@ final class ChaosRunCommand implements Callable<Integer> {
                 .filter(argument -> !argument.startsWith("-XX:AOTCache")) // a JVM refuses it beside the archive
                 .forEach(command::add);
         command.addAll(NodeArchive.SHORT_RUN);
-        // The file of counters is named by the process id, which is 1 in each sandbox. A second run would print a warning.
+        // Each sandbox has the process id 1, so two runs would share a file of counters, and print a warning.
         command.add("-XX:+PerfDisableSharedMem");
         command.addAll(archive);
         if (smoke || scenario.measuresUsage()) {
