@@ -178,7 +178,10 @@ scenario() {
   outcome=$4/$2.txt
   if ! grep -qs "^$2  *passed " "$outcome"; then
     mkdir -p "$4"
-    HOLDFAST_PARTITIONS_ENGINE=$1 ./holdfast chaos run --scenario "$2" --minutes "$3" --out "$(mktemp -d "$4/$2-XXXXXX")" > "$outcome"
+    # Ratis is the default. To name it would override the setting of a scenario that needs the shared engine.
+    engine=HOLDFAST_PARTITIONS_ENGINE=$1
+    [ "$1" != ratis ] || engine=
+    env ${engine:+"$engine"} ./holdfast chaos run --scenario "$2" --minutes "$3" --out "$(mktemp -d "$4/$2-XXXXXX")" > "$outcome"
     cat "$outcome"
     grep -q "^$2  *passed " "$outcome" || grep "^$2  *skipped " "$outcome" >> "$skipped"
   fi

@@ -95,6 +95,19 @@ class LongTestsScriptTest extends ScriptFolder {
                 .containsExactly("shared kill", "shared pause", "shared power", "shared kill", "shared power");
     }
 
+    @Test
+    void shouldLetAScenarioChooseItsEngineInTheSoakOfTheDefaultEngine() throws Exception {
+        stub("holdfast", """
+                if [ $2 = list ]; then echo 'kill about'; exit; fi
+                echo ${HOLDFAST_PARTITIONS_ENGINE-unset} $4 >> calls
+                echo 'kill   passed 300'
+                """);
+
+        run(0, "soak-ratis");
+
+        assertThat(calls()).containsExactly("unset kill");
+    }
+
     private String run(int exitCode, String steps) throws Exception {
         return shell(exitCode, SCRIPT + " run " + steps);
     }
