@@ -181,12 +181,8 @@ class QueueWorkerTest {
                 }
             };
         })) {
-            Map<ByteString, Outcome> outcomes = new HashMap<>();
-            while (outcomes.size() < RECORDS - 1) {
-                Settlement one = settled.poll(30, TimeUnit.SECONDS);
-                assertThat(one).as("settled after %s", outcomes).isNotNull();
-                outcomes.put(one.getLeaseToken(), one.getOutcome());
-            }
+            Map<ByteString, Outcome> outcomes = outcomes();
+            assertThat(outcomes.remove(ByteString.copyFromUtf8("lease of 0"))).isEqualTo(Outcome.OUTCOME_RETRY);
             assertThat(outcomes.values()).containsOnly(Outcome.OUTCOME_RELEASE);
             assertThat(worker.failure()).hasMessageContaining("even for the reason");
         }
