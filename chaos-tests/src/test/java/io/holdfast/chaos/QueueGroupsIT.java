@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.FieldMask;
+import com.google.protobuf.util.Durations;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.client.ErrorReason;
@@ -14,6 +15,7 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueGroupDescription;
 import io.holdfast.client.SeekResult;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.consensus.Forecast;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ListQueueGroupsRequest;
 import io.holdfast.v1.ListQueueGroupsResponse;
@@ -50,9 +52,16 @@ class QueueGroupsIT extends QueueCluster {
         }
         QueueGroupDescription.Partition after =
                 client.queueGroups().describe("rates", "g").partitions().get(0);
-        double gain = after.settledPerSecond() - after.producedPerSecond();
-        assertThat(gain).isPositive();
-        assertThat(after.drain().getSeconds()).isBetween((long) (200 / gain) - 1, (long) (200 / gain) + 1);
+        assertThat(after.settledPerSecond()).isGreaterThan(after.producedPerSecond());
+        // The speed of the machine decides whether the group counts as one that keeps up. ForecastTest has each case.
+        long expectedMillis = Forecast.drain(
+                        200,
+                        Durations.fromMillis(after.oldestAge().toMillis()),
+                        after.producedPerSecond(),
+                        after.settledPerSecond())
+                .map(Durations::toMillis)
+                .orElseThrow();
+        assertThat(after.drain()).hasMillis(expectedMillis);
     }
 
     @Test

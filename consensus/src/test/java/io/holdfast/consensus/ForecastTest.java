@@ -16,6 +16,7 @@ class ForecastTest {
         "catches up, 600, 60, 5, 15, 60",
         "works on a burst, 6000, 1, 100, 200, 60",
         "ends a short burst, 200, 1, 5, 55, 4",
+        "settles its young backlog within ten seconds, 200, 4, 5, 23, 0",
         "falls behind, 600, 60, 15, 5,",
         "hangs, 3, 60, 0, 0,",
         "has no members, 3, 1, 1, 0,",
