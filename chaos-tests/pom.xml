@@ -42,6 +42,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- Each of these JVMs loads 30,000 classes. Those of the unit tests verify the bytecode. -->
+          <argLine>${test.jvmArgs} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
           <systemPropertyVariables>
             <holdfast.chaos>${chaos.scenarios}</holdfast.chaos>
             <holdfast.chaos.minutes>${chaos.minutes}</holdfast.chaos.minutes>

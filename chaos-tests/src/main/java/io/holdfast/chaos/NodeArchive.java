@@ -24,12 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class NodeArchive {
     /**
      * JVM options of a process that runs only for seconds. The optimizing compiler and a concurrent collector would take more time than they
-     * save. The simple compiler begins early, because it costs less than the interpreter. Classes that no archive has load faster without
-     * verification.
+     * save. The simple compiler begins early, because it costs less than the interpreter. It optimizes little, because it takes a third of
+     * the processor time of such a process. Classes that no archive has load faster without verification.
      */
     public static final List<String> SHORT_RUN = List.of(
             "-XX:TieredStopAtLevel=1",
             "-XX:CompileThresholdScaling=0.4",
+            "-XX:C1MaxInlineLevel=1",
+            "-XX:C1MaxInlineSize=10",
+            "-XX:-RangeCheckElimination",
+            "-XX:-UseLoopInvariantCodeMotion",
             "-XX:ReservedCodeCacheSize=128m",
             "-XX:MetaspaceSize=256m",
             "-XX:+UnlockDiagnosticVMOptions",
