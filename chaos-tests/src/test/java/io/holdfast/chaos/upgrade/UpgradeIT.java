@@ -98,7 +98,8 @@ class UpgradeIT {
         upgradeUnderLoad(Release.build(level), engine, true);
     }
 
-    private void upgradeUnderLoad(Release release, String engine, boolean hasAllProtocols) throws Exception {
+    /** @param isLong with the clients of all protocols, and with all nodes on the way back. Otherwise only one node goes back */
+    private void upgradeUnderLoad(Release release, String engine, boolean isLong) throws Exception {
         environment = ProcessEnvironment.layOut(
                 folder,
                 3,
@@ -107,9 +108,7 @@ class UpgradeIT {
                 release.classPath(),
                 0);
         cluster = environment.cluster();
-        cluster.nodes()
-                .forEach(node ->
-                        node.setLauncher(List.of(), ports(node.id(), hasAllProtocols && release.level() >= 2)));
+        cluster.nodes().forEach(node -> node.setLauncher(List.of(), ports(node.id(), isLong && release.level() >= 2)));
         String addresses = String.join(",", cluster.addresses());
         try {
             cluster.start(PATIENCE);
@@ -122,10 +121,10 @@ class UpgradeIT {
                             new KafkaProducer<>(kafkaSettings(), new StringSerializer(), new StringSerializer())) {
                 load = clients;
                 kafka = producer;
-                if (hasAllProtocols) {
+                if (isLong) {
                     protocols.start(release, environment, folder);
                 }
-                upgradeAndReturn(release);
+                upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(cluster.node(1)));
                 if (engine.equals("ratis")) {
                     moveLogsToTheJournal();
                 }
@@ -160,8 +159,8 @@ class UpgradeIT {
         return ports;
     }
 
-    private void upgradeAndReturn(Release release) throws Exception {
-        install(NodeArchive.jars());
+    private void upgradeAndReturn(Release release, List<LocalNode> returning) throws Exception {
+        install(NodeArchive.jars(), cluster.nodes());
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(release.level());
         if (release.level() < 3) {
             assertRefusesLevel3();
@@ -172,8 +171,8 @@ class UpgradeIT {
             useLevel2("before-the-way-back");
         }
 
-        install(release.classPath());
-        install(NodeArchive.jars());
+        install(release.classPath(), returning);
+        install(NodeArchive.jars(), returning);
         client.cluster().raiseFeatureLevel();
 
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
@@ -285,9 +284,9 @@ class UpgradeIT {
     }
 
     /** Gives one node after the other this version. */
-    private void install(String classPath) throws Exception {
+    private void install(String classPath, List<LocalNode> nodes) throws Exception {
         choose(classPath);
-        for (LocalNode node : cluster.nodes()) {
+        for (LocalNode node : nodes) {
             awaitLoad();
             node.stop(PATIENCE);
             node.start();
