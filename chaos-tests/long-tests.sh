@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT SERVER NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite fuzz docker chart packages systemd spring-boot machines long-forms life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite fuzz docker chart packages systemd spring-boot machines shared-engine long-forms life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -91,6 +91,7 @@ describe() {
       need "the package maven" command -v mvn
       need "the package python3-venv" /usr/bin/python3 -c 'import ensurepip' ;;
     life) about="the chaos scenario life for an hour" ;;
+    shared-engine) about="the integration tests with the tag both-engines-slow, on the shared engine" ;;
     long-forms) about="all tests, with the profile slow" ;;
     soak-*) about="each chaos scenario for 5 minutes" ;;
   esac
@@ -144,6 +145,9 @@ execute() {
     spring-boot) release && deploy/test/spring-boot.sh ;;
     machines) release && deploy/test/three-machines.sh ;;
     life) scenario ratis life 60 "$results" ;;
+    shared-engine)
+      (export HOLDFAST_PARTITIONS_ENGINE=shared && maven_tests -pl chaos-tests -am verify -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dtest.groups.integration=both-engines-slow -Dtest.groups.long=slow,only-ratis) ;;
     long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
     soak-*) soak "${1#soak-}" ;;
   esac

@@ -118,6 +118,8 @@
             <id>shared-engine</id><goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
               <groups>both-engines</groups>
+              <!-- The classes are few and short, and each further JVM would load and compile the same code. -->
+              <forkCount>2</forkCount>
               <excludedGroups>${test.groups.excluded},only-ratis</excludedGroups>
               <environmentVariables><HOLDFAST_PARTITIONS_ENGINE>shared</HOLDFAST_PARTITIONS_ENGINE></environmentVariables>
               <reportsDirectory>${project.build.directory}/shared-engine-reports</reportsDirectory>

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Message ids: a record that is sent repeatedly is stored once, after any failure. Logs are small here. */
-@Tag("both-engines")
+@Tag("both-engines-slow")
 class DedupIT extends SharedCluster {
     private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
 

@@ -76,6 +76,18 @@ class LongTestsScriptTest extends ScriptFolder {
     }
 
     @Test
+    void shouldGiveTheSharedEngineOnlyToItsStep() throws Exception {
+        Files.createDirectories(root.resolve("target/surefire-reports"));
+        stub("mvnw", """
+                echo "engine=${HOLDFAST_PARTITIONS_ENGINE:-}" >> engines
+                echo '<testcase/>' > target/surefire-reports/TEST-A.xml""");
+
+        run(0, "shared-engine long-forms");
+
+        assertThat(root.resolve("engines")).hasContent("engine=shared\nengine=");
+    }
+
+    @Test
     void shouldContinueTheSoakWithTheScenariosThatHaveNotPassed() throws Exception {
         stub("holdfast", """
                 if [ $2 = list ]; then printf '%s about\\n  needs: nothing\\n' kill pause power; exit; fi
