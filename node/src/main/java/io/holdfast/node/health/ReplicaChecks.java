@@ -97,6 +97,7 @@ final class ReplicaChecks {
         Map<GroupId, Target> targets = peers.targets(List.copyOf(voting.keySet()), System.nanoTime());
         voting.forEach((group, progress) -> {
             Target target = targets.get(group.group());
+            progress.noteApplied(group.appliedIndex(), group.committedIndex());
             progress.compare(group.logEnd(), group.isOpen() && group.leaderNode() == 0, target, System.nanoTime());
             if (progress.state() == REPLICA_STATE_BEHIND
                     && !group.isOpen()

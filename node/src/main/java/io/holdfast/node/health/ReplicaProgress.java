@@ -21,6 +21,9 @@ final class ReplicaProgress {
 
     private ReplicaState state = REPLICA_STATE_IN_SYNC;
     private boolean isAwaited;
+    /** The commit index at which the log has caught up since the node was away. Null once it is applied. */
+    private @Nullable Long toApply;
+
     private @Nullable Target target;
     private @Nullable Long leaderlessSince;
 
@@ -36,14 +39,14 @@ final class ReplicaProgress {
         return state;
     }
 
-    /** Whether the replica has not yet caught up with a majority since its node was away. */
+    /** Whether the replica has not yet caught up with a majority, and applied those entries, since its node was away. */
     boolean isAwaited() {
-        return isAwaited;
+        return isAwaited || toApply != null;
     }
 
     /** Whether nothing is pending, so that the next examination can wait. */
     boolean isSettled() {
-        return state == REPLICA_STATE_IN_SYNC && !isAwaited && target == null && leaderlessSince == null;
+        return state == REPLICA_STATE_IN_SYNC && !isAwaited() && target == null && leaderlessSince == null;
     }
 
     /** Records a state that needs no comparison of logs. */
@@ -51,6 +54,15 @@ final class ReplicaProgress {
         state = evident;
         target = null;
         leaderlessSince = null;
+    }
+
+    /** Precedes each {@link #compare}. After a start, a replica applies again all that follows its checkpoint, and cannot lead until then. */
+    void noteApplied(long appliedIndex, long committedIndex) {
+        if (isAwaited()) {
+            // A forced recovery can shorten the log.
+            long needed = isAwaited || toApply == null ? committedIndex : Math.min(toApply, committedIndex);
+            toApply = appliedIndex < needed ? needed : null;
+        }
     }
 
     /**

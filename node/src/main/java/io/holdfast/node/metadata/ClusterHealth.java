@@ -119,6 +119,12 @@ public final class ClusterHealth {
         return report(node).getMetadataVersion() == 0 ? REPLICA_STATE_STARTING : REPLICA_STATE_IN_SYNC;
     }
 
+    /** Whether the node answers, has finished its start, and has caught up with what it had missed. */
+    public boolean isReady(int node) {
+        return ofNode(node) == REPLICA_STATE_IN_SYNC
+                && report(node).getNotReady().isEmpty();
+    }
+
     /** Another node that is in sync, if the replica on this node is no member of its group yet. Otherwise 0. */
     public int substituteFor(GroupId group) {
         ReplicaState own = reportedState(group, state.nodeId());

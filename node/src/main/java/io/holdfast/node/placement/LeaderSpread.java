@@ -6,7 +6,7 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.metadata.DamagedReplicas;
+import io.holdfast.node.metadata.ClusterState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Transfers leaderships to the preferred leader, the first replica of each partition, so that the load is distributed. Few transfers at a
- * time, only to a member that is available, intact and caught up, and only after the leader has been stable for some seconds.
+ * time, only to a member that is ready, intact and caught up, and only after the leader has been stable for some seconds.
  */
 final class LeaderSpread {
     private static final long QUIET_NANOS = 3_000_000_000L;
@@ -34,10 +34,11 @@ final class LeaderSpread {
     }
 
     /** Takes the next step if there is one. One thread. */
-    void spread(MetadataImage image, Map<GroupId, PartitionReplica> replicas, DamagedReplicas damaged) {
+    void spread(MetadataImage image, ClusterState state) {
         if (transferring.get() > 0) {
             return;
         }
+        Map<GroupId, PartitionReplica> replicas = state.replicas();
         int transfersMax = hasSharedLog.getAsBoolean() ? TRANSFERS_WITH_SHARED_LOG : 1;
         int begun = 0;
         long now = System.nanoTime();
@@ -56,15 +57,20 @@ final class LeaderSpread {
                 continue;
             }
             int preferred = topic.getAssignments(leading.getKey().partition()).getReplicaNodes(0);
-            if (preferred != self
-                    && replica.group().isCaughtUp(preferred)
-                    && !damaged.nodes(leading.getKey()).contains(preferred)) {
+            if (preferred != self && canTakeOver(state, replica.group(), preferred)) {
                 transfer(replica.group(), preferred);
                 if (++begun == transfersMax) {
                     return;
                 }
             }
         }
+    }
+
+    /** A node that is not ready could win the election, but would accept no writes until it has started and applied its log. */
+    static boolean canTakeOver(ClusterState state, ReplicatedGroup group, int node) {
+        return state.health().isReady(node)
+                && group.isCaughtUp(node)
+                && !state.damaged().nodes(group.group()).contains(node);
     }
 
     private void transfer(ReplicatedGroup group, int to) {

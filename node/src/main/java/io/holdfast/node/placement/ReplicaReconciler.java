@@ -300,7 +300,7 @@ public final class ReplicaReconciler implements Closeable {
         });
         members.flush();
         hibernation.checks().activateNeighbours();
-        leaders.spread(image, state.replicas(), state.damaged());
+        leaders.spread(image, state);
         String held = busy.report(System.nanoTime());
         if (!held.isEmpty()) {
             LOG.warn("{}", held);

@@ -48,6 +48,34 @@ class ReplicaProgressTest {
     }
 
     @Test
+    void shouldBeAwaitedUntilItHasAppliedWhatItHasCaughtUpWith() {
+        progress.noteApplied(0, 500);
+        at(0, 500, 900);
+        progress.noteApplied(100, 900);
+        assertThat(at(1, 900, 900)).isEqualTo(REPLICA_STATE_IN_SYNC);
+
+        progress.noteApplied(899, 1_000);
+        assertThat(progress.isAwaited()).isTrue();
+        assertThat(progress.isSettled()).isFalse();
+
+        progress.noteApplied(900, 1_100);
+        assertThat(progress.isAwaited()).isFalse();
+
+        progress.noteApplied(901, 50_000);
+        assertThat(progress.isAwaited()).as("under load, later").isFalse();
+    }
+
+    @Test
+    void shouldNotWaitForEntriesThatARecoveryHasRemoved() {
+        progress.noteApplied(100, 900);
+        at(0, 900, 900);
+
+        progress.noteApplied(400, 400);
+
+        assertThat(progress.isAwaited()).isFalse();
+    }
+
+    @Test
     void shouldBeAwaitedUntilItHasAMajorityAndALeader() {
         EntryId end = new EntryId(1, 7);
         progress.compare(end, false, null, 0);
