@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Ascii;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.Message;
 import io.nats.client.api.KeyValueEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class JetStreamProgram {
     private static final Duration CONVERGENCE = Duration.ofSeconds(Long.getLong("holdfast.convergence", 30));
     private static final int STEPS = 40;
     private static final int PENDING_MAX = 3;
+    private static final int DELIVERIES_MAX = 2;
     private static final long DAY_NANOS = Duration.ofDays(1).toNanos();
     private static final String STATE =
             "state/messages state/first_seq state/last_seq state/num_subjects state/consumer_count";
@@ -36,9 +38,11 @@ final class JetStreamProgram {
         LOWER_LIMIT("With `discard: new`, a lower limit removes no messages."),
         MISSING("Deleting a message that does not exist always gives the error 10057."),
         PURGE("A purge up to sequence 1 removes nothing, and one beyond the end skips no sequences."),
+        KEEP("A purge with `keep` always keeps that many messages, also if their sequences have gaps."),
         HEADERS("A header comes back with one space after its colon."),
         DESCRIPTION("A stream's description can exceed 4,096 bytes."),
         NO_ROOM("A pull with `no_wait` ends at once when the consumer has reached `max_ack_pending`."),
+        NOTHING_LEFT("It also ends at once if the last delivery of the only remaining message has failed."),
         BYTES("`max_bytes` and `state.bytes` count"),
         ACK_FLOOR("`ack_floor` and `num_redelivered` can differ"),
         REMOVED("A message that a limit or a purge removes causes no advisory."),
@@ -194,7 +198,10 @@ final class JetStreamProgram {
         } else if (published > 0) { // PURGE
             // In version 2.9, a purge of one subject lets consumers skip messages of others.
             String filter = consumers.isEmpty() ? maybe("filter:'@." + anyToken() + "',") : "";
-            ask("STREAM.PURGE.@", filter + any("", "keep:2", "seq:" + Math.max(2, anySequence())), "purged");
+            boolean hasGaps =
+                    !original.ask("STREAM.INFO.@", "", "state/num_deleted").isEmpty();
+            String keep = filter.isEmpty() && hasGaps ? "" : "keep:2"; // KEEP
+            ask("STREAM.PURGE.@", filter + any("", keep, "seq:" + Math.max(2, anySequence())), "purged");
         }
     }
 
@@ -252,7 +259,8 @@ final class JetStreamProgram {
                 "ack_wait:" + DAY_NANOS + "," + maybe("filter_subject:'@." + anyToken() + "',")
                         + (name.startsWith("all")
                                 ? "ack_policy:'all',"
-                                : "ack_policy:'explicit'," + maybe("sample_freq:'100',") + maybe("max_deliver:2,")
+                                : "ack_policy:'explicit'," + maybe("sample_freq:'100',")
+                                        + maybe("max_deliver:" + DELIVERIES_MAX + ",")
                                         + (name.startsWith("limited") ? "max_ack_pending:" + PENDING_MAX : "")));
     }
 
@@ -292,6 +300,11 @@ final class JetStreamProgram {
         }
         int index = random.nextInt(original.held(consumer).size());
         String body = consumer.startsWith("all") ? "+ACK" : any("+ACK", "", "-NAK", "-NAK", "+TERM", "+WPI");
+        Message message = original.held(consumer).get(index);
+        if (body.equals("-NAK") && message.metaData().deliveredCount() >= DELIVERIES_MAX) { // NOTHING_LEFT
+            publish(message.getSubject().split("\\.", 2)[1], List.of());
+            observe();
+        }
         compare("'" + body + "' to " + consumer, side -> side.settle(consumer, index, body));
         if (body.equals("-NAK")) { // REDELIVERY_ORDER, LAST_DELIVERY
             fetch(consumer, 1);
@@ -356,7 +369,10 @@ final class JetStreamProgram {
     }
 
     private void publish(List<String> header) throws Exception {
-        String token = anyToken();
+        publish(anyToken(), header);
+    }
+
+    private void publish(String token, List<String> header) throws Exception {
         if (compare("publish " + token + " " + header, side -> side.publish(token, "m" + published, header))
                 .matches("seq=\\d+")) {
             published++;
@@ -395,11 +411,13 @@ final class JetStreamProgram {
         }
     }
 
-    private static String result(Step step, JetStreamSide side) throws Exception {
+    private String result(Step step, JetStreamSide side) throws Exception {
         try {
             return step.run(side).toString();
         } catch (JetStreamApiException e) {
             return "error " + e.getApiErrorCode();
+        } catch (AssertionError e) {
+            throw new AssertionError(log + "\nfailed on " + (side == original ? "nats-server" : "Holdfast"), e);
         }
     }
 
