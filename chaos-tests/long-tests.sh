@@ -147,7 +147,7 @@ execute() {
     life) scenario ratis life 60 "$results" ;;
     shared-engine)
       (export HOLDFAST_PARTITIONS_ENGINE=shared && maven_tests -pl chaos-tests -am verify -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
-        -Dtest.groups.integration=both-engines-slow -Dtest.groups.long=slow,only-ratis) ;;
+        -Dtest.groups.integration=both-engines-slow -Dtest.groups.long=slow,only-ratis) && all_ran both-engines-slow ;;
     long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
     soak-*) soak "${1#soak-}" ;;
   esac
@@ -164,6 +164,15 @@ maven_tests() {
   reports=$(find . -path '*/target/*-reports/TEST-*.xml')
   [ -n "$reports" ] || return 1
   echo "$reports" | xargs grep --no-filename --before-context=1 '^ *<skipped' > "$skipped" || true
+}
+
+# all_ran TAG: fails if a class with this tag has no report of a test.
+all_ran() {
+  status=0
+  for file in $(git grep --untracked -l "^@Tag(\"$1\")" -- '*.java'); do
+    grep -qs '<testcase' chaos-tests/target/*-reports/TEST-*."$(basename "$file" .java)".xml || { echo "$file did not run"; status=1; }
+  done
+  return $status
 }
 
 # Takes hours, so it keeps the result of each scenario.

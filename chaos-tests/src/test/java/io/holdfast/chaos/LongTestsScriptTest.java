@@ -88,6 +88,21 @@ class LongTestsScriptTest extends ScriptFolder {
     }
 
     @Test
+    void shouldPassTheSharedEngineOnlyIfEachOfItsClassesRan() throws Exception {
+        Files.createDirectories(root.resolve("chaos-tests/target/failsafe-reports"));
+        Files.writeString(root.resolve("FirstIT.java"), "@Tag(\"both-engines-slow\")");
+        Files.writeString(root.resolve("SecondIT.java"), "@Tag(\"both-engines-slow\")");
+        stub("mvnw", """
+                echo '<testcase/>' > chaos-tests/target/failsafe-reports/TEST-io.FirstIT.xml
+                test ! -e mended || echo '<testcase/>' > chaos-tests/target/failsafe-reports/TEST-io.SecondIT.xml""");
+
+        assertThat(run(1, "shared-engine")).contains("shared-engine FAILED");
+        Files.createFile(root.resolve("mended"));
+
+        assertThat(run(0, "shared-engine")).contains("shared-engine passed");
+    }
+
+    @Test
     void shouldContinueTheSoakWithTheScenariosThatHaveNotPassed() throws Exception {
         stub("holdfast", """
                 if [ $2 = list ]; then printf '%s about\\n  needs: nothing\\n' kill pause power; exit; fi
