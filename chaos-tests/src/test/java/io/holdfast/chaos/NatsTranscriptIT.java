@@ -98,6 +98,33 @@ class NatsTranscriptIT {
         }
     }
 
+    /** The programs leave this out: {@link JetStreamProgram.Difference#KEEP}. */
+    @Test
+    void shouldKeepAsManyMessagesAsAPurgeAsksForDespiteGaps() throws Exception {
+        try (NatsClients nats = new NatsClients()) {
+            JetStreamUser user = new JetStreamUser(nats.connect(node.gatewayAddress("nats")), "GAPS");
+            user.create("max_msgs_per_subject:1").publish("abccc");
+
+            assertThat(user.call("STREAM.PURGE.@", "keep:2").path("purged").asInt())
+                    .isOne();
+            assertThat(user.messages()).isEqualTo(2);
+        }
+    }
+
+    /** The programs leave this out: {@link JetStreamProgram.Difference#NOTHING_LEFT}. */
+    @Test
+    void shouldEndAPullAtOnceAfterTheLastDeliveryHasFailed() throws Exception {
+        try (NatsClients nats = new NatsClients()) {
+            JetStreamSide side = new JetStreamSide(List.of(nats.connect(node.gatewayAddress("nats"))), "FAILED");
+            side.user().create("").consumer("c", "max_deliver:1");
+            side.user().publish("a");
+            side.held("c").addAll(side.user().fetch("c", 1));
+            side.settle("c", 0, "-NAK");
+
+            assertThat(side.fetch("c", 1)).isEqualTo("[status 404]");
+        }
+    }
+
     @Test
     void shouldRunTheProgramsOfTheManual(@TempDir Path folder) throws Exception {
         String own = node.gatewayAddress("nats");
