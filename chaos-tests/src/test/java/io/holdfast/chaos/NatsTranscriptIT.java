@@ -104,6 +104,7 @@ class NatsTranscriptIT {
         try (NatsClients nats = new NatsClients()) {
             JetStreamUser user = new JetStreamUser(nats.connect(node.gatewayAddress("nats")), "GAPS");
             user.create("max_msgs_per_subject:1").publish("abccc");
+            RunningCluster.await("the gaps", RunningCluster.PATIENCE, () -> user.messages() == 3);
 
             assertThat(user.call("STREAM.PURGE.@", "keep:2").path("purged").asInt())
                     .isOne();
