@@ -14,6 +14,7 @@ import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.client.Position;
 import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -119,7 +120,7 @@ class PromotedStateTest {
 
         boolean hasTriedToCompact() {
             return prices().size() < 3
-                    || new String(run("topic describe prices").out(), UTF_8).contains("kept for a bound queue");
+                    || new String(run("topic describe prices").out(), UTF_8).contains("kept for the original");
         }
 
         /** Empties the bound queue, and returns all that it has got when no price waits for it. */
@@ -586,6 +587,31 @@ class PromotedStateTest {
         standby.mirror(main, "prices", () -> standby.prices().equals(List.of("3")));
     }
 
+    @Test
+    void shouldKeepReplacedRecordsForAQueueGroupThatTheSourceGetsLater() throws Exception {
+        main.run(COMPACTED_PRICES);
+        long hold = 1;
+        main.client.backups().cuts().hold(hold, false); // delays only the compaction of the source
+        sendThreePrices();
+        standby.mirror(main, "prices", () -> {
+            main.client.backups().cuts().hold(hold, false);
+            return standby.end("prices") == 3 && standby.hasTriedToCompact();
+        });
+        main.client
+                .queueGroups()
+                .create(
+                        "prices",
+                        "late",
+                        QueueGroupConfig.builder().start(Position.earliest()).build());
+        main.client.backups().cuts().release(hold);
+
+        standby.takeOver(main, "prices");
+
+        assertThat(standby.run("consume prices --queue late").out())
+                .asString(UTF_8)
+                .isEqualTo("1\n2\n3\n");
+    }
+
     /** The queue takes the first of three prices of one key, and the others wait. */
     private void fillBoundQueue() {
         main.client
@@ -593,6 +619,10 @@ class PromotedStateTest {
                 .declare(QueueDeclaration.of("audit")
                         .withArguments(Map.of("x-max-length", 1L, "x-overflow", "reject-publish")));
         main.client.exchanges().bind(AUDIT);
+        sendThreePrices();
+    }
+
+    private void sendThreePrices() {
         try (Producer producer = main.client.newProducer()) {
             for (String price : List.of("1", "2", "3")) {
                 producer.send(ProducerRecord.of("prices", new byte[1], price.getBytes(UTF_8))

@@ -154,7 +154,7 @@ class RecordHoldersTest {
         client.backups().streams().copyGaps("copy", copy.epoch(), gaps);
 
         assertThat(client.streams().describe("copy").records()).isEqualTo(1);
-        awaitHolder("copy", "a bound queue", 0);
+        awaitHolder("copy", "the original of this copy", 0);
         assertThat(run("consume copy").lines()).containsExactly("a", "b", "c");
         client.mirrors().finishPromotion(copy);
         while (logStart("copy") < 2) {

@@ -248,10 +248,10 @@ public final class MirrorAdmin {
         return copyBatches(target, partition, part, CopyBatchesRequest.newBuilder());
     }
 
-    /** @param relayed see {@link MirroredTopic.Partition}. The target keeps all records from this offset on, wherever it ends */
-    public long copyBatches(MirroredTopic target, int partition, Part part, long relayed) {
+    /** @param kept see {@link MirroredTopic.Partition}. The target keeps all records from this offset on, wherever it ends */
+    public long copyBatches(MirroredTopic target, int partition, Part part, long kept) {
         return copyBatches(
-                target, partition, part, CopyBatchesRequest.newBuilder().setRelayedOffset(relayed));
+                target, partition, part, CopyBatchesRequest.newBuilder().setKeptOffset(kept));
     }
 
     private long copyBatches(MirroredTopic target, int partition, Part part, CopyBatchesRequest.Builder builder) {

@@ -38,7 +38,7 @@ public record MirroredTopic(
      * @param leader an address
      * @param scheduled the number of scheduled records; 0 from nodes of version 0.2
      * @param relayState see {@link BackupCut.Partition}
-     * @param relayed no record before this offset waits for a bound queue, here or at the source of this topic
+     * @param kept a mirror keeps all records from this offset on, because they are not compacted yet or can wait for a bound queue
      */
     public record Partition(
             String problem,
@@ -53,7 +53,7 @@ public record MirroredTopic(
             String leader,
             long scheduled,
             byte[] relayState,
-            long relayed) {
+            long kept) {
         public Partition(
                 String problem,
                 long start,

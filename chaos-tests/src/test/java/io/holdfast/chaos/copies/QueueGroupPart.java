@@ -4,6 +4,7 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.holdfast.client.PeekSettings;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueGroup;
@@ -123,7 +124,13 @@ final class QueueGroupPart implements Part {
             view.put(
                     "settings of " + name(group),
                     group.config().toBuilder().start(null).build());
-            view.putAll("backlog of " + name(group), backlog(site, group).stream());
+            Set<String> backlog = backlog(site, group);
+            Topic topic = site.client().topics().get(group.topic());
+            if (topic.config().compaction() != null) { // a copy can have replaced records that its source has removed
+                view.putAtLeast("backlog with replaced records of " + name(group), backlog.stream());
+                backlog.retainAll(Lists.transform(TopicPart.lasting(site, topic), QueueGroupPart::place));
+            }
+            view.putAll("backlog of " + name(group), backlog.stream());
         }
     }
 

@@ -123,7 +123,7 @@ final class TopicPart implements Part {
         }
     }
 
-    private static List<ReceivedRecord> lasting(Site site, Topic topic) {
+    static List<ReceivedRecord> lasting(Site site, Topic topic) {
         List<ReceivedRecord> records = site.records(topic.name());
         if (topic.config().stream() != null) { // its log can still have removed records
             Set<Long> offsets = StreamPart.offsets(site, topic);

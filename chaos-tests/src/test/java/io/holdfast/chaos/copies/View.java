@@ -18,6 +18,7 @@ final class View {
 
     private final Map<String, List<String>> facts = new TreeMap<>();
     private final Set<String> optional = new HashSet<>();
+    private final Set<String> minimal = new HashSet<>();
 
     void put(String name, Object fact) {
         putAll(name, Stream.of(fact));
@@ -33,6 +34,12 @@ final class View {
         facts.put(name, items.map(String::valueOf).toList());
     }
 
+    /** A copy must have these items, and may have more. */
+    void putAtLeast(String name, Stream<?> items) {
+        putAll(name, items);
+        minimal.add(name);
+    }
+
     /** For an offset that can be the end of a partition. */
     static long withoutSkip(long offset) {
         return offset % SKIP;
@@ -44,6 +51,8 @@ final class View {
                 .stream()
                         .filter(name -> copy.facts.containsKey(name) || !optional.contains(name))
                         .filter(name -> !Objects.equals(facts.get(name), copy.facts.get(name)))
+                        .filter(name -> !minimal.contains(name)
+                                || !copy.facts.getOrDefault(name, List.of()).containsAll(facts.get(name)))
                         .map(name -> "\n" + name + ": " + difference(facts.get(name), copy.facts.get(name)))
                         .toList();
     }

@@ -28,7 +28,7 @@ final class PartitionStream {
     private long trimTo;
 
     /** That of the source. Each call reports it. */
-    private long relayed;
+    private long kept;
 
     private boolean isReportDue;
     private boolean isSending;
@@ -52,7 +52,7 @@ final class PartitionStream {
     synchronized void update(MirroredTopic described, MirroredTopic.Partition source, long completeMs) {
         target = described;
         check.completeAt(completeMs);
-        relayed = source.relayed();
+        kept = source.kept();
         if (!check.isVerified()) {
             return;
         }
@@ -61,7 +61,7 @@ final class PartitionStream {
             trimTo = Math.min(source.start(), queue.stored());
         }
         boolean removesByItself = SourceCheck.deletesInside(described);
-        isReportDue = removesByItself && copy.relayed() < Math.min(relayed, copy.end());
+        isReportDue = removesByItself && copy.kept() < Math.min(kept, copy.end());
         sendSoon();
     }
 
@@ -140,7 +140,7 @@ final class PartitionStream {
             trimTo = 0;
             isReportDue = false;
             to = target;
-            reported = relayed;
+            reported = kept;
         }
         try {
             sent(part, cluster.copyBatches(to, partition, part, reported));

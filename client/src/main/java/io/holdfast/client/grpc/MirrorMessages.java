@@ -84,8 +84,8 @@ public final class MirrorMessages {
                 one.getLeaderAddress(),
                 one.getScheduled(),
                 one.getRelayState().toByteArray(),
-                one.hasRelayedOffset()
-                        ? one.getRelayedOffset()
+                one.hasKeptOffset()
+                        ? one.getKeptOffset()
                         : one.getUnrelayedCount() > 0 ? one.getUnrelayed(0) : one.getStableOffset());
     }
 

@@ -19,8 +19,8 @@ public final class Mirrors {
                 && BackupSources.isBackup(topic.getMirror().getSource());
     }
 
-    /** Whether the topic is a copy that is yet to learn which of its records wait for bound queues. That part is copied last. */
-    public static boolean awaitsRelayState(TopicRow topic) {
+    /** Whether the topic is yet to get the last state of an original. A topic that was only demoted has none. */
+    public static boolean isCopy(TopicRow topic) {
         return isRestoring(topic) || follows(topic) || topic.getMirror().getRole() == MirrorRole.MIRROR_ROLE_PROMOTING;
     }
 

@@ -7,7 +7,6 @@ import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.RelayedTopics;
 import io.holdfast.internal.v1.RelayCut;
 import io.holdfast.internal.v1.RelayProgress;
@@ -40,11 +39,6 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
 
     private final AtomicLong restoresEnded = new AtomicLong();
 
-    /** In the memory of the leader only. A mirror repeats its report when it finds a lower offset here. */
-    private volatile @Nullable SourceReport source;
-
-    private record SourceReport(long epoch, long relayedOffset) {}
-
     public ReplicaRelay(Replica replica) {
         super(replica);
     }
@@ -68,24 +62,6 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
                             + " ranges of records wait for them",
                     Duration.ofSeconds(1));
         }
-    }
-
-    /** A mirror reports that the records before an offset wait for no queue at its source. */
-    public void setRelayedAtSource(long epoch, long offset) {
-        source = new SourceReport(epoch, offset);
-    }
-
-    /** The first offset that retention and compaction must keep. Unlike {@link #needed}, it includes what a promotion may have to relay. */
-    public long keptFrom(TopicRow topic) {
-        if (!Mirrors.awaitsRelayState(topic)) {
-            return needed();
-        }
-        SourceReport report = source;
-        return report != null
-                        && Mirrors.follows(topic)
-                        && report.epoch == topic.getMirror().getEpoch()
-                ? Math.min(report.relayedOffset, needed())
-                : 0;
     }
 
     /** The first unfinished offset; {@link Long#MAX_VALUE} if there is none. */

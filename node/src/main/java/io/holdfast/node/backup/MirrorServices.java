@@ -27,7 +27,8 @@ public final class MirrorServices {
 
     public static void add(NodeContext node, LogServices log, MirroredOffsets offsets) {
         MirrorTopics topics = new MirrorTopics(node);
-        MirrorViews views = new MirrorViews(node, new PartitionCuts(node));
+        MirrorViews views =
+                new MirrorViews(node, new PartitionCuts(node), log.holders().originals());
         MirrorWrites writes = new MirrorWrites(node, log, topics);
         node.api()
                 .add(new MirrorServices(node)

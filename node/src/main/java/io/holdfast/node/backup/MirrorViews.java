@@ -21,6 +21,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.admin.FormerSubjects;
 import io.holdfast.node.admin.TopicOperations;
 import io.holdfast.node.compaction.CompactionDue;
+import io.holdfast.node.deletion.OriginalNeeds;
 import io.holdfast.node.metadata.MissingMajority;
 import io.holdfast.node.queue.QueueGroupOperations;
 import io.holdfast.node.request.EachPartition;
@@ -59,10 +60,12 @@ final class MirrorViews {
 
     private final NodeContext node;
     private final PartitionCuts cuts;
+    private final OriginalNeeds originals;
 
-    MirrorViews(NodeContext node, PartitionCuts cuts) {
+    MirrorViews(NodeContext node, PartitionCuts cuts, OriginalNeeds originals) {
         this.node = node;
         this.cuts = cuts;
+        this.originals = originals;
     }
 
     CompletableFuture<DescribeMirrorResponse> describe(RequestContext context, DescribeMirrorRequest request) {
@@ -199,8 +202,7 @@ final class MirrorViews {
                 .addAllSkipped(log.skipped().bounds())
                 .addAllUnrelayed(PartitionCuts.unrelayed(replica, stable))
                 .setRelayState(replica.relay().cut(stable).toByteString())
-                .setRelayedOffset(
-                        topic == null ? 0 : Math.min(stable, replica.relay().keptFrom(topic)))
+                .setKeptOffset(topic == null ? 0 : Math.min(stable, originals.keptByMirrors(topic, replica)))
                 .setPromotedAt(log.mirror().getPromotedAt())
                 .setMissed(log.mirror().getMissed())
                 .setScheduled(replica.schedule().records())

@@ -12,6 +12,7 @@ public enum Holder {
     CONSUMER_GROUP("a consumer group"),
     SNAPSHOT("a snapshot"),
     BOUND_QUEUE("a bound queue"),
+    ORIGINAL("the original of this copy"),
     /** Asked after those above, because the sessions search only the records that these let go. */
     SESSION("MQTT sessions"),
     BACKUP("a running backup");
@@ -57,11 +58,11 @@ public enum Holder {
                     case SIZE -> protects;
                     case COMPACTION, STREAM, TRIM, SOURCE -> false;
                 };
-            case BOUND_QUEUE ->
+            case BOUND_QUEUE, ORIGINAL ->
                 switch (cause) {
                     case AGE, SIZE, SETTLED, COMPACTION, STREAM, TRIM -> true;
                     case STREAM_SETTLED -> false;
-                    case SOURCE -> false; // the source has relayed them
+                    case SOURCE -> false; // the source has asked its own holders
                 };
             case SESSION ->
                 switch (cause) {

@@ -39,6 +39,7 @@ public final class RecordHolders {
 
     private final ClusterState state;
     private final BooleanSupplier isDiskFull;
+    private final OriginalNeeds originals = new OriginalNeeds();
     /** Null while the protocols start. */
     private final AtomicReference<@Nullable SessionNeeds> sessions = new AtomicReference<>();
 
@@ -53,6 +54,10 @@ public final class RecordHolders {
     public RecordHolders(ClusterState state, BooleanSupplier isDiskFull) {
         this.state = state;
         this.isDiskFull = isDiskFull;
+    }
+
+    public OriginalNeeds originals() {
+        return originals;
     }
 
     public void setSessions(SessionNeeds needs) {
@@ -146,7 +151,8 @@ public final class RecordHolders {
             case QUEUE_GROUP -> neededByQueueGroups(replica);
             case CONSUMER_GROUP -> unread;
             case SNAPSHOT -> neededBySnapshots(replica);
-            case BOUND_QUEUE -> replica.relay().keptFrom(topic);
+            case BOUND_QUEUE -> replica.relay().needed();
+            case ORIGINAL -> originals.firstNeeded(topic, replica);
             case SESSION -> {
                 SessionNeeds needs = sessions.get();
                 // The sessions of a copy are older than its records, so only its source can tell what they need.

@@ -106,13 +106,15 @@ public final class BackupOperations {
         check(request.getBatches());
         checkOffset(request.getNextOffset());
         checkOffset(request.getStartOffset());
-        checkOffset(request.getRelayedOffset());
+        checkOffset(request.getKeptOffset());
         List<Placed> batches = batches(request.getBatches());
         PartitionReplica replica = batches.isEmpty() ? appends.leaderReplica(group) : appends.leaderWithSpace(group);
-        replica.relay()
-                .setRelayedAtSource(
-                        request.getEpoch(), request.hasRelayedOffset() ? request.getRelayedOffset() : Long.MAX_VALUE);
-        if (request.hasRelayedOffset() && isOnlyReport(request)) { // a hibernated partition stays closed
+        holders.originals()
+                .reported(
+                        replica,
+                        request.getEpoch(),
+                        request.hasKeptOffset() ? request.getKeptOffset() : RecordHolders.NONE);
+        if (request.hasKeptOffset() && isOnlyReport(request)) { // a hibernated partition stays closed
             return replica.quietBarrier().thenApply(ok -> replica.log().nextOffset());
         }
         MirrorCopy copy = MirrorCopy.newBuilder()
