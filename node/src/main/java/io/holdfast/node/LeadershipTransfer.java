@@ -2,9 +2,11 @@ package io.holdfast.node;
 
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.placement.Successors;
+import io.holdfast.node.placement.Successors.Fitness;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,7 +37,7 @@ final class LeadershipTransfer {
      * Transfers the leadership of each group that this node leads to another member, so that clients do not have to wait for an election.
      * Returns when all transfers are done, or after the timeout. The node must refuse new writes already.
      */
-    static void run(int nodeId, List<LocalGroup> groups, Duration timeout) {
+    static void run(ClusterState state, List<LocalGroup> groups, Duration timeout) {
         long began = System.nanoTime();
         long deadline = began + timeout.toNanos();
         long answersEnd = began + timeout.toNanos() / ANSWERS_DIVISOR;
@@ -48,7 +50,8 @@ final class LeadershipTransfer {
                 if (group.hasEntriesInFlight.getAsBoolean() && System.nanoTime() - answersEnd < 0) {
                     stillBusy.add(group);
                 } else {
-                    transfers.add(transfer(nodeId, group.raft, deadline));
+                    List<Peer> others = Successors.among(state, group.raft, group.raft.members(), Fitness.BEHIND);
+                    transfers.add(transfer(group.raft, others, 0, deadline));
                 }
             }
             busy = stillBusy;
@@ -62,14 +65,6 @@ final class LeadershipTransfer {
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("some groups have no new leader yet while this node stops: {}", String.valueOf(e.getMessage()));
         }
-    }
-
-    private static CompletableFuture<?> transfer(int nodeId, ReplicatedGroup group, long deadline) {
-        List<Peer> others = new ArrayList<>(group.members());
-        others.removeIf(peer -> peer.nodeId() == nodeId);
-        // Members that are caught up come first.
-        others.sort(Comparator.comparing(peer -> !group.isCaughtUp(peer.nodeId())));
-        return transfer(group, others, 0, deadline);
     }
 
     private static CompletableFuture<?> transfer(ReplicatedGroup group, List<Peer> others, int next, long deadline) {

@@ -154,7 +154,7 @@ public final class Node implements Closeable {
                     .values()
                     .forEach(replica -> all.add(new LocalGroup(replica.group(), replica.writes()::hasWaiting)));
             all.add(new LocalGroup(groups.metadata.group(), () -> false));
-            LeadershipTransfer.run(config.nodeId(), all, config.shutdownTimeout());
+            LeadershipTransfer.run(state, all, config.shutdownTimeout());
         };
 
         notReady = "opening the partitions that were active before";

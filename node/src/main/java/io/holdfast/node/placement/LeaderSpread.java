@@ -7,6 +7,7 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.placement.Successors.Fitness;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -57,20 +58,13 @@ final class LeaderSpread {
                 continue;
             }
             int preferred = topic.getAssignments(leading.getKey().partition()).getReplicaNodes(0);
-            if (preferred != self && canTakeOver(state, replica.group(), preferred)) {
+            if (preferred != self && Successors.fitness(state, replica.group(), preferred) == Fitness.READY) {
                 transfer(replica.group(), preferred);
                 if (++begun == transfersMax) {
                     return;
                 }
             }
         }
-    }
-
-    /** A node that is not ready could win the election, but would accept no writes until it has started and applied its log. */
-    static boolean canTakeOver(ClusterState state, ReplicatedGroup group, int node) {
-        return state.health().isReady(node)
-                && group.isCaughtUp(node)
-                && !state.damaged().nodes(group.group()).contains(node);
     }
 
     private void transfer(ReplicatedGroup group, int to) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -12,6 +13,7 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.DamagedReplicas;
 import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.node.placement.Successors.Fitness;
 import io.holdfast.node.replica.WantedGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -204,15 +206,9 @@ final class MemberChanges {
         return heir != null;
     }
 
-    /** The first of the candidates that is another member, intact and caught up. */
+    /** The fittest of the candidates that is another member, intact and caught up. */
     private @Nullable Peer heir(ReplicatedGroup group, List<Peer> candidates) {
-        Set<String> now = Peer.names(group.members());
-        Set<Integer> ill = damaged.nodes(group.group());
-        return candidates.stream()
-                .filter(peer ->
-                        now.contains(peer.name()) && !ill.contains(peer.nodeId()) && group.isCaughtUp(peer.nodeId()))
-                .findFirst()
-                .orElse(null);
+        return Iterables.getFirst(Successors.among(state, group, candidates, Fitness.NOT_READY), null);
     }
 
     private void carryOut(ReplicatedGroup group, String what, Supplier<CompletableFuture<Void>> step) {
