@@ -78,6 +78,10 @@ class ChosenRestoreTest {
                 .forEach(queue ->
                         client.exchanges().deleteQueue("/", queue.declaration().name(), false, false));
         client.topics().list().forEach(topic -> client.topics().delete(topic.name()));
+        // A deleted topic would be in the next backup, and relay its records to restored queues.
+        while (!client.cluster().health().deletedHomes().isEmpty()) {
+            LockSupport.parkNanos(20_000_000);
+        }
     }
 
     @Test
@@ -167,7 +171,7 @@ class ChosenRestoreTest {
 
     private void restoreFromNextBackup(Instant at) {
         backup("create");
-        clearRelay();
+        clear();
         backup("restore", "--at=" + at);
     }
 
@@ -212,7 +216,7 @@ class ChosenRestoreTest {
         bindQueues();
         fillNarrowQueue();
         backup("create");
-        clearRelay();
+        clear();
 
         backup("restore", "--topic=ticks", "--topic=narrow", "--topic=wide");
         String renamed = backup("restore", "--topic=ticks=copy").err();
@@ -252,13 +256,6 @@ class ChosenRestoreTest {
         return !cut.hasRow()
                 || (cut.getRow().getProgress().getPassedOffset() == partition.end()
                         && !cut.getQueueTopicsMap().containsValue("wide"));
-    }
-
-    /** A deleted topic would relay its records to the restored queues. */
-    private void clearRelay() {
-        List.of("wide", "narrow").forEach(name -> client.exchanges().deleteQueue("/", name, false, false));
-        awaitRelay();
-        clear();
     }
 
     private static void awaitRelay() {
@@ -448,7 +445,9 @@ class ChosenRestoreTest {
     }
 
     @Test
-    void shouldRestoreTheOtherOffsetsOfAGroupWhenOneOfItsTopicsVanishes() throws IOException {
+    void shouldRestoreTheOtherOffsetsAndTheWaitingRecordsWhenATopicVanishes() throws IOException {
+        bindQueues();
+        fillNarrowQueue();
         client.consumerGroups().create("both", ConsumerGroupConfig.builder().build());
         for (String topic : List.of("gone", "kept")) {
             create(topic, "a", "b");
@@ -466,6 +465,7 @@ class ChosenRestoreTest {
         assertThat(restored)
                 .map(one -> one.partition().topic() + " " + one.committed())
                 .containsExactly("kept 1");
+        assertQueuesGet(List.of("a", "b"), List.of("a", "b"));
     }
 
     @Test

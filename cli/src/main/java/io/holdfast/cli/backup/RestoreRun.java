@@ -1,6 +1,5 @@
 package io.holdfast.cli.backup;
 
-import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
@@ -17,7 +16,6 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
-import io.holdfast.client.Topic;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,18 +60,17 @@ final class RestoreRun {
     long run() throws IOException {
         copyRecords();
         Map<String, CopiedTopic> copies = new ConcurrentSkipListMap<>();
-        CopyFailures ofDeleted = new CopyFailures();
-        forEach(plan.unfinished(), topic -> copies.put(topic.name(), beginPromotion(topic, ofDeleted)));
-        List<CopyFailures.Failure> failures = new ArrayList<>(ofDeleted.all());
-        failures.addAll(copyState(List.copyOf(copies.values())));
+        CopyFailures ofDeletedGroups = new CopyFailures();
+        forEach(plan.unfinished(), topic -> copies.put(topic.name(), beginPromotion(topic, ofDeletedGroups)));
+        List<CopyFailures.Failure> failures = new ArrayList<>(copyState(List.copyOf(copies.values())));
 
-        Set<String> present =
-                client.backups().topics().stream().map(Topic::name).collect(Collectors.toSet());
-        Sets.difference(copies.keySet(), present)
-                .forEach(name -> Output.error("left out topic " + name + ", which was deleted during the restore"));
-        failures.removeIf(one -> copies.containsKey(one.topic()) && !present.contains(one.topic()));
+        Set<String> deleted = CopiedTopic.deleted(client, copies.values());
+        deleted.forEach(name -> Output.error("left out topic " + name + ", which was deleted during the restore"));
+        copies.keySet().removeAll(deleted);
+        ofDeletedGroups.forget(deleted);
+        failures.addAll(0, ofDeletedGroups.all());
         List<SavedTopic> complete = plan.unfinished().stream()
-                .filter(topic -> present.contains(topic.name()) && !waitsFor(failures, topic))
+                .filter(topic -> copies.containsKey(topic.name()) && !waitsFor(failures, topic))
                 .toList();
         forEach(
                 complete,
@@ -81,7 +78,7 @@ final class RestoreRun {
                         topic, Objects.requireNonNull(copies.get(topic.name())).to()));
         if (!failures.isEmpty()) {
             complete.forEach(topic -> copies.remove(topic.name()));
-            throw incomplete(failures, Sets.intersection(copies.keySet(), present));
+            throw incomplete(failures, copies.keySet());
         }
         for (SavedTopic topic : state.topics().values()) {
             if (topic.isDeleted()) { // the cluster keeps it until its records have left

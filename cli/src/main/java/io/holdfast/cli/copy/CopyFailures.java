@@ -3,6 +3,7 @@ package io.holdfast.cli.copy;
 import io.holdfast.client.HoldfastException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** What a cluster has refused to copy. A final refusal holds up nothing else. Any thread. */
 public final class CopyFailures {
@@ -28,6 +29,11 @@ public final class CopyFailures {
 
     public synchronized void add(String topic, String what, String reason) {
         all.add(new Failure(topic, what, reason));
+    }
+
+    /** Drops the failures of these topics. */
+    public synchronized void forget(Set<String> topics) {
+        all.removeIf(one -> topics.contains(one.topic));
     }
 
     public synchronized boolean concern(String topic) {

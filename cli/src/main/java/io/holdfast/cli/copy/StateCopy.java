@@ -53,12 +53,20 @@ public final class StateCopy {
             for (Part part : Part.values()) {
                 if (parts.contains(part) && (scope != Scope.TOPICS || !part.isOfCluster())) {
                     Parallel.run(steps(part));
+                    forgetDeletedTopics();
                 }
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
         return failures;
+    }
+
+    /** A restore goes on without them, so their failures must hold up no later part. A mirror creates them again. */
+    private void forgetDeletedTopics() {
+        if (!original.isLive() && !failures.all().isEmpty()) {
+            failures.forget(CopiedTopic.deleted(client, topics));
+        }
     }
 
     /** How many retained messages or sessions the cluster has taken. */
