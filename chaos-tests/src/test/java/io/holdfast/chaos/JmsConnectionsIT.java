@@ -24,13 +24,17 @@ import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.qpid.protonj2.types.Symbol;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.Detach;
+import org.apache.qpid.protonj2.types.transport.Disposition;
 import org.apache.qpid.protonj2.types.transport.Open;
+import org.apache.qpid.protonj2.types.transport.Role;
+import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +89,36 @@ class JmsConnectionsIT extends JmsServers {
                         .next(Attach.class)
                         .getSource())
                 .isNotNull();
+    }
+
+    @Test
+    void shouldAcceptARangeOfMessagesThatHaveSeveralFramesEach() throws Exception {
+        Connection connection =
+                keep(JmsLibrary.QPID.factory(cluster.amqpAddress(1)).createConnection());
+        connection.start();
+        Session session = connection.createSession();
+        Queue queue = session.createQueue(newName());
+        String large = "x".repeat(100_000);
+        send(session, queue, large, large, large, "next");
+        Amqp10Wire wire = keep(new Amqp10Wire(cluster.amqpAddress(1), newName()))
+                .send(
+                        Amqp10Frames.receiver("r", new Source().setAddress(queue.getQueueName())),
+                        Amqp10Frames.credit(3));
+        for (int whole = 0; whole < 3; ) {
+            whole += wire.next(Transfer.class).getMore() ? 0 : 1;
+        }
+
+        wire.send(
+                        new Disposition()
+                                .setRole(Role.RECEIVER)
+                                .setFirst(0)
+                                .setLast(2)
+                                .setSettled(true)
+                                .setState(Accepted.getInstance()),
+                        new Close())
+                .next(Close.class);
+
+        assertThat(texts(session.createConsumer(queue), 1)).map(String::length).containsExactly("next".length());
     }
 
     @Test

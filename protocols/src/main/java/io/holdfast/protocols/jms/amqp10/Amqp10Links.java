@@ -75,6 +75,7 @@ final class Amqp10Links {
 
     private void begin(Session session) {
         long bytes = takeMemory();
+        UnsettledDeliveries.install(session);
         session.setHandleMax(LINKS_PER_SESSION_MAX - 1)
                 .closeHandler(ended -> {
                     connection.socket().releaseMemory(bytes);
@@ -126,6 +127,7 @@ final class Amqp10Links {
 
     private CompletableFuture<?> end(ServedLink served, Verdict unsettled) {
         Optional.ofNullable(links.remove(served)).ifPresent(connection.socket()::releaseMemory);
+        served.detached();
         return served.end(unsettled);
     }
 

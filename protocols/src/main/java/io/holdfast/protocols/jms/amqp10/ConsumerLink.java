@@ -44,6 +44,7 @@ final class ConsumerLink extends ServedLink implements JmsConsumer.Sink {
     ConsumerLink(Amqp10Links context, Sender sender) {
         super(context, sender);
         this.sender = sender;
+        UnsettledDeliveries.install(sender);
         transfer = new OutgoingTransfer(context, sender);
         source = sender.getRemoteSource() == null
                 ? new Source()
@@ -138,17 +139,22 @@ final class ConsumerLink extends ServedLink implements JmsConsumer.Sink {
                 message, Objects.requireNonNull(started).terms.destination(), delivery.redeliveries());
         OutgoingDelivery outgoing = transfer.next().setLinkedResource(delivery);
         held.add(delivery);
+        boolean isPresettled = sender.getSenderSettleMode() == SenderSettleMode.SETTLED;
+        CompletableFuture<Void> sent = transfer.start(isPresettled ? outgoing.settle() : outgoing, bytes);
         delivery.whenEnded(() -> {
             held.remove(delivery);
-            if (!hasEnded() && !outgoing.isSettled()) {
-                outgoing.settle();
-            }
+            // The engine would never forget a delivery that is settled before its last piece.
+            sent.thenRun(() -> {
+                if (!hasEnded() && !outgoing.isSettled()) {
+                    outgoing.settle();
+                }
+            });
         });
-        if (sender.getSenderSettleMode() != SenderSettleMode.SETTLED) {
-            return transfer.start(outgoing, bytes);
+        if (!isPresettled) {
+            return sent;
         }
         int size = bytes.size();
-        return transfer.start(outgoing.settle(), bytes).thenRun(() -> {
+        return sent.thenRun(() -> {
             if (!hasEnded()) {
                 AutoAck.settle(delivery.handOver(), size, context.connection.output());
             }
@@ -209,6 +215,14 @@ final class ConsumerLink extends ServedLink implements JmsConsumer.Sink {
         transfer.abandon();
         List.copyOf(held).forEach(delivery -> delivery.settle(unsettled));
         return closed;
+    }
+
+    /** A client may still settle the deliveries of a link that it has not closed. That must fail its transaction. */
+    @Override
+    void detached() {
+        if (sender.isRemotelyClosed() || context.transactions.isEmpty()) {
+            UnsettledDeliveries.forget(sender);
+        }
     }
 
     /** A client also closes a link that the node has refused or ended, and does not mean to unsubscribe then. */

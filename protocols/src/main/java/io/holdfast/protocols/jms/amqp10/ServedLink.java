@@ -34,6 +34,9 @@ abstract class ServedLink {
     /** Frees what the link has at the broker. */
     abstract CompletableFuture<?> release(Verdict unsettled);
 
+    /** The client has detached or closed the link, or its session has ended. */
+    void detached() {}
+
     /** The client has closed the link, and not only detached it. */
     CompletableFuture<?> deleteTerminus() {
         return DONE;
