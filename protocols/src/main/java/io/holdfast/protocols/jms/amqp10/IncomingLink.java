@@ -116,7 +116,7 @@ abstract class IncomingLink extends ServedLink {
     private void settle(IncomingDelivery delivery, @Nullable DeliveryState outcome) {
         if (!hasEnded()) {
             pending--;
-            delivery.disposition(outcome, true);
+            UnsettledDeliveries.settle(delivery, outcome);
             int missing = CREDIT - pending - receiver.getCredit();
             if (missing >= CREDIT / 2) {
                 receiver.addCredit(missing);
@@ -136,5 +136,10 @@ abstract class IncomingLink extends ServedLink {
     CompletableFuture<?> release(Verdict unsettled) {
         dropPartial();
         return DONE;
+    }
+
+    @Override
+    final void detached() {
+        UnsettledDeliveries.forget(receiver);
     }
 }

@@ -35,7 +35,7 @@ abstract class ServedLink {
     abstract CompletableFuture<?> release(Verdict unsettled);
 
     /** The client has detached or closed the link, or its session has ended. */
-    void detached() {}
+    abstract void detached();
 
     /** The client has closed the link, and not only detached it. */
     CompletableFuture<?> deleteTerminus() {
