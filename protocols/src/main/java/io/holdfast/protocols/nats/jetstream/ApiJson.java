@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,6 +23,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -31,7 +34,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Reads the JSON of requests. An absent field has the zero of its type, and one of another type throws an {@link ApiError}. */
+/** Reads the JSON of requests, and writes that of replies. An absent field has the zero of its type, and one of another type throws an {@link ApiError}. */
 final class ApiJson {
     private static final int BYTES_MAX = 256 << 10;
     private static final int DEPTH_MAX = 32;
@@ -41,6 +44,9 @@ final class ApiJson {
 
     /** Earlier versions have stored deeper JSON. */
     private static final ObjectReader OF_STORED = reader(StreamReadConstraints.DEFAULT_MAX_DEPTH);
+
+    private static final ObjectWriter WRITER =
+            new ObjectMapper().writer().with(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
 
     private ApiJson() {}
 
@@ -56,6 +62,15 @@ final class ApiJson {
 
     static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
+    }
+
+    /** Without a string in between, which would take several times the memory of a large message. */
+    static byte[] bytes(JsonNode json) {
+        try {
+            return WRITER.writeValueAsBytes(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static ObjectNode parse(byte[] body) {

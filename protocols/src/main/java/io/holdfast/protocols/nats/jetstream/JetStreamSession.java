@@ -176,9 +176,7 @@ public final class JetStreamSession {
     private CompletableFuture<?> call(Operation operation, Subject replyTo, byte[] body) {
         jetStream.requests.incrementAndGet();
         Function<ObjectNode, LiveMessage> typed = json -> Replies.of(
-                replyTo,
-                json.put("type", "io.nats.jetstream.api.v1." + operation.type + "_response")
-                        .toString());
+                replyTo, ApiJson.bytes(json.put("type", "io.nats.jetstream.api.v1." + operation.type + "_response")));
         CompletableFuture<Void> earlier =
                 CompletableFuture.allOf(synced(), router.kept().stored());
         return reply(

@@ -33,7 +33,11 @@ final class Replies {
     private Replies() {}
 
     static LiveMessage of(Subject to, String body) {
-        return new LiveMessage(to, null, new LogRecord(WallClock.millis(), null, body.getBytes(UTF_8)));
+        return of(to, body.getBytes(UTF_8));
+    }
+
+    static LiveMessage of(Subject to, byte[] body) {
+        return new LiveMessage(to, null, new LogRecord(WallClock.millis(), null, body));
     }
 
     /** @param status three digits and a description */
