@@ -107,13 +107,18 @@ final class RatisGroup implements ReplicatedGroup {
     @Override
     public boolean isLeader() {
         RaftServer.Division open = division;
-        return open != null && open.getInfo().isLeader();
+        return open != null && leads(open);
     }
 
     @Override
     public boolean isReadyLeader() {
         RaftServer.Division open = division;
-        return open != null && open.getInfo().isLeader() && open.getInfo().isLeaderReady();
+        return open != null && leads(open) && open.getInfo().isLeaderReady();
+    }
+
+    /** A replica that has stopped or was deleted still has its last role. */
+    private static boolean leads(RaftServer.Division open) {
+        return open.getInfo().isLeader() && open.getInfo().isAlive();
     }
 
     @Override
