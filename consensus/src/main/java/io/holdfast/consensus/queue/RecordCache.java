@@ -79,6 +79,9 @@ public final class RecordCache {
         /** Most bytes decoded per read, except for the requested batch. A compressed batch can grow by a factor of 1000. */
         private static final int DECODED_BYTES = 1 << 20;
 
+        /** Stands for this view in the cache, which would otherwise keep the whole state of a deleted partition. */
+        private final Object id = new Object();
+
         private final RecordCache cache;
         private final Source source;
         private final LongPredicate isRemoved;
@@ -143,7 +146,7 @@ public final class RecordCache {
             Map.Entry<Long, Long> extent = extents.floorEntry(offset);
             return extent == null || extent.getValue() <= offset
                     ? null
-                    : cache.batches.get(new Key(this, extent.getKey()));
+                    : cache.batches.get(new Key(id, extent.getKey()));
         }
 
         private @Nullable Batch load(long offset) {
@@ -159,7 +162,7 @@ public final class RecordCache {
                     break;
                 }
                 Batch batch = decode(part.bytes(), part.entry());
-                cache.batches.put(new Key(this, batch.firstOffset()), batch);
+                cache.batches.put(new Key(id, batch.firstOffset()), batch);
                 if (extents.size() == EXTENTS_MAX) {
                     extents.pollFirstEntry();
                 }
@@ -177,13 +180,13 @@ public final class RecordCache {
             for (Map.Entry<Long, Long> first = extents.firstEntry();
                     first != null && first.getValue() <= offset;
                     first = extents.firstEntry()) {
-                cache.batches.remove(new Key(this, first.getKey()));
+                cache.batches.remove(new Key(id, first.getKey()));
                 extents.pollFirstEntry();
             }
         }
 
         synchronized void forget() {
-            extents.keySet().forEach(first -> cache.batches.remove(new Key(this, first)));
+            extents.keySet().forEach(first -> cache.batches.remove(new Key(id, first)));
             extents.clear();
             last.clear();
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.ratis.RaftTrio;
 import io.holdfast.record.Compression;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
@@ -11,6 +12,7 @@ import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.LogSlice;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +27,9 @@ class RecordCacheTest {
     private final List<BatchEntry> entries = new ArrayList<>();
     private final List<Long> reads = new ArrayList<>();
     private long end;
-    private final RecordCache.View records =
-            new RecordCache.View(new RecordCache(MemoryShare.of(8 << 20)), this::read, offset -> false);
+    private final MemoryShare share = MemoryShare.of(8 << 20);
+    private final RecordCache cache = new RecordCache(share);
+    private final RecordCache.View records = new RecordCache.View(cache, this::read, offset -> false);
 
     private void append(ByteBuffer batch) {
         int count = new RecordBatch(batch).offsetCount();
@@ -60,7 +63,26 @@ class RecordCacheTest {
         return builder.build();
     }
 
-    /** A read of 256 KiB has a thousand of them: decoded all at once they would push each other out again. */
+    /** A view knows its partition, whose whole state would stay after a deletion. */
+    @Test
+    void shouldNotKeepTheViewOfACachedBatch() throws Exception {
+        append(batch(new byte[1], 1));
+
+        WeakReference<?> unused = readInNewView();
+
+        RaftTrio.await(() -> {
+            System.gc();
+            return unused.get() == null;
+        });
+        assertThat(share.used()).isPositive();
+    }
+
+    private WeakReference<?> readInNewView() {
+        RecordCache.View view = new RecordCache.View(cache, this::read, offset -> false);
+        assertThat(view.at(0)).isNotNull();
+        return new WeakReference<>(view);
+    }
+
     @Test
     void shouldLetRequestsHoldOnlyAFewLargeRecords() {
         CompletableFuture<Void> answered = new CompletableFuture<>();
@@ -75,6 +97,7 @@ class RecordCacheTest {
         assertThat(records.tryHold(10 << 20, answered)).isTrue();
     }
 
+    /** A read of 256 KiB has a thousand of them: decoded all at once they would push each other out again. */
     @Test
     void shouldReadWellCompressedRecordsOnceEach() {
         int count = 200;
