@@ -1,5 +1,6 @@
 package io.holdfast.consensus.consumer;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -30,6 +31,9 @@ final class Assignor {
         final List<Subject> kept = new ArrayList<>();
 
         final List<Subject> fresh = new ArrayList<>();
+
+        /** Members that no kept partition is near to. Otherwise each move to them would search all of these again. */
+        final Set<Share> farFromKept = new HashSet<>();
 
         Share(Candidate candidate) {
             this.candidate = candidate;
@@ -140,27 +144,34 @@ final class Assignor {
                 return false;
             }
             // Another member with the same subscription has at least as many partitions, so it cannot take one either.
-            if (tried.add(to.candidate.topics()) && (give(from.fresh, to) || give(from.kept, to))) {
+            if (tried.add(to.candidate.topics()) && give(from, to)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean give(List<Subject> from, Share to) {
-        int chosen = -1;
-        for (int i = from.size() - 1; i >= 0; i--) {
-            if (to.takes(from.get(i))) {
-                chosen = i;
-                if (to.isNear(from.get(i))) {
-                    break;
-                }
-            }
+    private static boolean give(Share from, Share to) {
+        if (giveNear(from.fresh, to) || giveAny(from.fresh, to)) {
+            return true;
         }
-        if (chosen < 0) {
-            return false;
+        if (!from.farFromKept.contains(to) && giveNear(from.kept, to)) {
+            return true;
         }
-        to.fresh.add(from.remove(chosen));
-        return true;
+        from.farFromKept.add(to);
+        return giveAny(from.kept, to);
+    }
+
+    private static boolean giveNear(List<Subject> from, Share to) {
+        int index = from.size() - 1;
+        while (index >= 0 && !(to.takes(from.get(index)) && to.isNear(from.get(index)))) {
+            index--;
+        }
+        return index >= 0 && to.fresh.add(from.remove(index));
+    }
+
+    private static boolean giveAny(List<Subject> from, Share to) {
+        int index = Iterables.indexOf(from, to::takes);
+        return index >= 0 && to.fresh.add(from.remove(index));
     }
 }
