@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.cli.Main;
 import io.holdfast.cli.local.LocalCluster;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class ChaosIT {
     private static final String WHICH = System.getProperty("holdfast.chaos", "smoke");
     private static final String MINUTES = System.getProperty("holdfast.chaos.minutes", "0.2");
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime() >>> 10);
+    private static final long SEED = Seeds.first();
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS) // each scenario has a limit of its own

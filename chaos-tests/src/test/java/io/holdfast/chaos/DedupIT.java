@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Producer;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** Message ids: a record that is sent repeatedly is stored once, after any failure. Logs are small here. */
 @Tag("both-engines-slow")
 class DedupIT extends SharedCluster {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
 
     @BeforeAll
     static void start() throws Exception {
@@ -165,7 +166,6 @@ class DedupIT extends SharedCluster {
     /** Callers without a sequence, who hear UNKNOWN when a leader dies, and send again until they know. */
     @Test
     void shouldStoreEachIdOnceThoughEverybodySendsItAgainWhileNodesDie() throws Exception {
-        System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         create("stubborn", 3, Duration.ofMinutes(30));
         int senders = 4;
         int ids = 240;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.holdfast.build.Seeds;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
@@ -52,11 +53,10 @@ class GrowthIT extends HealthyCluster {
     private static final int NODES = 3;
     private static final int KEYS = 60;
     private static final Duration PATIENCE = TestCluster.PATIENCE;
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
 
     @BeforeAll
     static void start() throws Exception {
-        System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         share(NODES, TestCluster.SMALL_LOGS);
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.chaos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Hibernated partitions lose no records, serve no stale reads, and are activated quickly. */
 @OnlyOnRatis
 class HibernationIT extends FreshTopic {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
     private static final int PARTITIONS = 4;
     private static final int KILLS = Integer.getInteger("holdfast.kills", 3);
     private static final Duration PATIENCE = TestCluster.PATIENCE;
@@ -220,7 +221,6 @@ class HibernationIT extends FreshTopic {
     @Tag("slow")
     @Test
     void shouldLoseNothingWhenNodesDieWhilePartitionsHibernateAndActivate() throws Exception {
-        System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         Random random = new Random(SEED);
         client.topics().create(TOPIC, PARTITIONS, 3);
         // A record every 250 ms over 12 keys: partitions hibernate and are activated all the time.

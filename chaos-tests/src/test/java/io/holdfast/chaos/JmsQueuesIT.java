@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.common.base.Splitter;
+import io.holdfast.build.Seeds;
 import io.holdfast.chaos.workload.JmsLibrary;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -33,8 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Queues, selectors, message groups and transactions. */
 class JmsQueuesIT extends JmsServers {
     LongStream seeds() {
-        Long seed = Long.getLong("holdfast.seed");
-        return seed == null ? LongStream.rangeClosed(1, Long.getLong("holdfast.seeds", 4)) : LongStream.of(seed);
+        return LongStream.of(Seeds.many(4));
     }
 
     @ParameterizedTest(name = "seed {0}")

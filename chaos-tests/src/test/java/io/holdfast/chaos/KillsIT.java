@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.client.HoldfastClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class KillsIT {
     private static final String TOPIC = "kills";
     private static final int PARTITIONS = 3;
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
     private static final Duration PATIENCE = TestCluster.PATIENCE;
 
     private enum Victim {
@@ -46,7 +47,6 @@ class KillsIT {
 
     /** Kills the victims in a random order, and checks the log. Returns the number of killed processes. */
     private static int killUnderLoad(List<Victim> victims, boolean startsUnderFullLoad) throws Exception {
-        System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         Random random = new Random(SEED);
         List<Victim> plan = new ArrayList<>(victims);
         Collections.shuffle(plan, random);

@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 class MetadataVotersIT {
     private static final int ROUNDS = Integer.getInteger("holdfast.rounds", 1);
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
     private static final Duration PATIENCE = TestCluster.PATIENCE;
     private static final int NODES = 4;
     private static final int VOTERS = 3;
@@ -27,7 +28,6 @@ class MetadataVotersIT {
 
     @Test
     void shouldFindALeaderThoughTheLastOneDiedWhileTheVotersChanged() throws Exception {
-        System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         try (TestCluster cluster = TestCluster.start(VOTERS, List.of());
                 HoldfastClient client = cluster.connect()) {
             cluster.add();

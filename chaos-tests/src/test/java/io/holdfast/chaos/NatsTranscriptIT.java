@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.common.io.Resources;
+import io.holdfast.build.Seeds;
 import io.holdfast.testing.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,17 +71,17 @@ class NatsTranscriptIT {
 
     @TestFactory
     Stream<DynamicTest> shouldRunJetStreamProgramsAsNatsServerDoes() {
-        return programs(Long.getLong("holdfast.seed", 1), 1);
+        return programs(Seeds.first());
     }
 
     @TestFactory
     @Tag("slow")
     Stream<DynamicTest> shouldRunManyJetStreamPrograms() {
-        return programs(Long.getLong("holdfast.seed", 2), Integer.getInteger("holdfast.seeds", 10));
+        return programs(Seeds.many(11));
     }
 
-    private static Stream<DynamicTest> programs(long firstSeed, int seeds) {
-        return LongStream.range(firstSeed, firstSeed + seeds)
+    private static Stream<DynamicTest> programs(long... seeds) {
+        return LongStream.of(seeds)
                 .boxed()
                 .flatMap(seed -> Stream.of(JetStreamProgram.Kind.values())
                         .map(kind -> dynamicTest(kind + " " + seed, () -> run(kind, seed))));

@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -28,7 +29,7 @@ class NodeChangesIT {
     private static final int PARTITIONS = 4;
     private static final int REPLICAS = 3;
     private static final int ROUNDS = Integer.getInteger("holdfast.rounds", 2);
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
     private static final Duration PATIENCE = TestCluster.PATIENCE;
     private static final int NODES_MAX = 7;
 
@@ -46,7 +47,6 @@ class NodeChangesIT {
 
     @Test
     void shouldLoseNothingWhileNodesComeAndGo() throws Exception {
-        System.out.println("seed " + SEED + " (replay with -Dholdfast.seed=" + SEED + ")");
         List<String> yaml = new ArrayList<>(List.of("cluster.node-dead-after: 6s"));
         yaml.addAll(TestCluster.SMALL_LOGS);
         try (TestCluster cluster = TestCluster.start(3, yaml);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordBytesTest {
     private static final String HOST = OneNode.newHost();
     private static final String ADDRESS = HOST + ":7400";
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
 
     @TempDir
     static Path directory;

@@ -2,6 +2,7 @@ package io.holdfast.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ class RateLimitTest {
 
     @Test
     void shouldTakeWhatItMayAndASecondsWorthAtOnce() {
-        long seed = System.nanoTime();
+        long seed = Seeds.first();
         Random random = new Random(seed);
         rate.set(BYTES_PER_SECOND);
         long begun = now;

@@ -13,9 +13,7 @@ public final class DamagedInputs {
 
     private DamagedInputs() {}
 
-    public static void feed(Consumer<byte[]> target, byte[]... valid) {
-        long seed = Long.getLong("holdfast.seed", 1);
-        System.out.println("seed " + seed);
+    public static void feed(long seed, Consumer<byte[]> target, byte[]... valid) {
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             byte[] whole = valid[round % valid.length];

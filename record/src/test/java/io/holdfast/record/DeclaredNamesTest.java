@@ -2,6 +2,7 @@ package io.holdfast.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ class DeclaredNamesTest {
 
     @Test
     void shouldGiveEachQueueAValidTopicOfItsOwn() {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         Map<String, List<String>> queues = new HashMap<>();
         for (int i = 0; i < 20_000; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.ZstdOutputStream;
+import io.holdfast.build.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -219,7 +220,7 @@ class HostileBatchTest {
     @ParameterizedTest
     @EnumSource(value = Compression.class, mode = Mode.EXCLUDE, names = "NONE")
     void shouldSayOfDamagedBytesNothingButThatTheyAreInvalid(Compression compression) throws Exception {
-        long seed = Long.getLong("holdfast.seed", 23L);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         List<LogRecord> records = RecordBatchTest.randomRecords(random, 100);
         RecordBatchBuilder builder = new RecordBatchBuilder(compression);

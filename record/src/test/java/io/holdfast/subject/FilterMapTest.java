@@ -2,6 +2,7 @@ package io.holdfast.subject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +20,7 @@ class FilterMapTest {
 
     @Test
     void shouldFindWhatRegularExpressionsFind() {
-        long seed = Long.getLong("holdfast.seed", new Random().nextLong());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         FilterMap<Set<Subject>> map = new FilterMap<>();
         Set<SubjectFilter> filters = new HashSet<>();

@@ -2,6 +2,7 @@ package io.holdfast.subject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +23,7 @@ class KeySearchTest {
 
     @Test
     void shouldFindWhatACheckOfEachSubjectFinds() {
-        long seed = Long.getLong("holdfast.seed", new Random().nextLong());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
             add(text(random, 0));

@@ -3,6 +3,7 @@ package io.holdfast.subject;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -32,7 +33,7 @@ class SubjectPathsTest {
 
     @Test
     void shouldGiveEachPathOneSubjectAndEachSubjectOnePath() {
-        long seed = Long.getLong("holdfast.seed", new Random().nextLong());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         for (int round = 0; round < 50_000; round++) {
             String path = text(random, List.of("/", "/", ".", " ", "\n", "\u0085"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Delivery;
+import io.holdfast.build.Seeds;
 import io.holdfast.chaos.AmqpClients;
 import io.holdfast.chaos.NatsClients;
 import io.holdfast.chaos.RunningCluster;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What one protocol stores, every other one shows unchanged, and so does a cluster that was restored from a backup. */
 class AwkwardDataIT {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
+    private static final long SEED = Seeds.first();
     private static final int RECORDS = 40;
     private static final int TOPICS = 12;
 
@@ -56,7 +57,6 @@ class AwkwardDataIT {
 
     @BeforeAll
     static void start() {
-        System.out.println("AwkwardDataIT: -Dholdfast.seed=" + SEED);
         awkward = new Awkward(SEED);
         node = EmbeddedNode.start();
         restored = EmbeddedNode.start();

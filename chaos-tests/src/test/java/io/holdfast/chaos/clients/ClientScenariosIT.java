@@ -3,6 +3,7 @@ package io.holdfast.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.environment.Sandbox;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ClientScenariosIT {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime() >>> 10);
+    private static final long SEED = Seeds.first();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;

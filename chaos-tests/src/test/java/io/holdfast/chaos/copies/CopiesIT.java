@@ -3,6 +3,7 @@ package io.holdfast.chaos.copies;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.record.WallClock;
@@ -18,14 +19,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * After a random history, clients see in a copy what they saw at its source, also once retention has run. Each {@link Part} adds its changes
- * and its facts. {@code -Dholdfast.seed} chooses the first seed, and {@code -Dholdfast.seeds} the number of seeds.
+ * and its facts.
  */
 class CopiesIT {
     private static final int STAGES = 3;
 
     static LongStream seeds() {
-        long first = Long.getLong("holdfast.seed", 1);
-        return LongStream.range(first, first + Long.getLong("holdfast.seeds", 1));
+        return LongStream.of(Seeds.many(1));
     }
 
     @AfterEach

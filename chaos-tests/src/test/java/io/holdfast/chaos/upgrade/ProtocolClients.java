@@ -2,6 +2,7 @@ package io.holdfast.chaos.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.check.Checkers;
 import io.holdfast.chaos.check.Verdict;
@@ -38,8 +39,7 @@ final class ProtocolClients implements AutoCloseable {
                     RoundTripWorkload::nats,
                     RoundTripWorkload::stomp));
         }
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("seed " + seed);
+        long seed = Seeds.first();
         for (Workload.Maker maker : makers) {
             workloads.add(maker.make(environment, folder, System.nanoTime(), seed));
         }

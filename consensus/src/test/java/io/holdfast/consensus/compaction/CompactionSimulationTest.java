@@ -3,6 +3,7 @@ package io.holdfast.consensus.compaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.internal.v1.CompactCommand;
 import io.holdfast.internal.v1.CompactionState;
 import io.holdfast.record.Compression;
@@ -40,8 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * start has the last value of every key, of a deleted key none, and no pass that ended leaves two records of a key.
  */
 class CompactionSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 15);
-    private static final long SEED = Long.getLong("holdfast.seed", 1L);
+    private static final long[] SEEDS = Seeds.many(15);
     private static final int PLAIN_MAX = 1 << 20;
 
     @TempDir
@@ -49,7 +49,7 @@ class CompactionSimulationTest {
 
     @Test
     void shouldKeepWhatReadersKnowOfEachKey() throws Exception {
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+        for (long seed : SEEDS) {
             try (Run run = new Run(seed, root.resolve("seed-" + seed))) {
                 run.run(120);
             } catch (Throwable t) {

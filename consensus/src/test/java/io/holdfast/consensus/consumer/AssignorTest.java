@@ -2,6 +2,7 @@ package io.holdfast.consensus.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.consumer.Assignor.Candidate;
 import io.holdfast.consensus.consumer.Assignor.Subject;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class AssignorTest {
     private static final int ROUNDS = 2000;
 
-    private final long seed = Long.getLong("holdfast.seed", System.nanoTime());
+    private final long seed = Seeds.first();
     private final Random random = new Random(seed);
 
     @Test

@@ -2,6 +2,7 @@ package io.holdfast.consensus.dedup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.partition.TableReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DedupSimulationTest {
     private static final int STEPS = 80;
     private static final int KNOWN_MAX = 25;
-    private static final long SEEDS = Long.getLong("holdfast.seeds", 60);
+    private static final long[] SEEDS = Seeds.many(60);
 
     @TempDir
     Path folder;
@@ -142,7 +143,7 @@ class DedupSimulationTest {
     @Test
     void shouldKnowTheSameOnEveryReplicaThroughRestartsAndCopies() throws IOException {
         try (StateTables tables = StateTables.open(folder.resolve("state"), folder.resolve("native"))) {
-            for (long seed = 1; seed <= SEEDS; seed++) {
+            for (long seed : SEEDS) {
                 run(seed, tables);
             }
         }

@@ -3,6 +3,7 @@ package io.holdfast.consensus.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.engine.member.Checkpoint;
 import io.holdfast.consensus.engine.member.Entry;
 import io.holdfast.consensus.engine.member.Member;
@@ -34,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Entries whose records are only in segments, with a real journal and a real partition. */
 class LargeEntriesTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 12);
-    private static final long SEED = Long.getLong("holdfast.seed", 1);
+    private static final long[] SEEDS = Seeds.many(12);
     private static final int STEPS = 600;
     private static final String LARGE = "x".repeat(SteppedReplica.LARGE_BYTES);
 
@@ -214,14 +214,14 @@ class LargeEntriesTest {
     @Test
     void shouldKeepWhatWasAcknowledgedWhereverThePowerFails() throws Exception {
         long writtenOnce = 0;
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+        for (long seed : SEEDS) {
             try {
                 writtenOnce += new Simulation(seed).run();
             } catch (IOException | RuntimeException | AssertionError e) {
                 throw new AssertionError("replay with -Dholdfast.seed=" + seed + " -Dholdfast.seeds=1: " + e, e);
             }
         }
-        assertThat(writtenOnce).isGreaterThan(5L * SEEDS);
+        assertThat(writtenOnce).isGreaterThan(5L * SEEDS.length);
     }
 
     /** A follower whose leaders change all the time. */

@@ -2,6 +2,7 @@ package io.holdfast.consensus.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.engine.SharedTrio.Node;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -344,8 +345,7 @@ class SharedEngineTest {
     /** Nodes stop and start all the time, with different numbers of loops. What was acknowledged is on all replicas, in one order, and once. */
     @Test
     void shouldKeepEverythingAcknowledgedWhileNodesRestart() throws Exception {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("-Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         SplittableRandom random = new SplittableRandom(seed);
         trio = new SharedTrio(folder, 20, new JournalSettings(100_000, 0, 4, 50_000));
         for (int i = 0; i < 3; i++) {

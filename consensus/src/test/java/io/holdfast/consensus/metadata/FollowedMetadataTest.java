@@ -2,6 +2,7 @@ package io.holdfast.consensus.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.raft.EmptyLog;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
@@ -34,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that index never goes back while it runs.
  */
 class FollowedMetadataTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 3);
-    private static final long SEED = Long.getLong("holdfast.seed", 1);
+    private static final long[] SEEDS = Seeds.many(3);
     private static final int COMMANDS = 4_000;
     private static final int VOTERS = 3;
 
@@ -57,7 +57,7 @@ class FollowedMetadataTest {
     @Test
     void shouldHaveThePastOfTheVotersWhateverHappens() throws IOException {
         int whole = 0;
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+        for (long seed : SEEDS) {
             tables.close();
             tables = StateTables.open(directory.resolve("state-" + seed), directory.resolve("native"));
             whole += new World(new Random(seed), tables).play("seed " + seed);

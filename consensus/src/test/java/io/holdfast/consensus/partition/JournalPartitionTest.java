@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.ratis.RaftTrio;
@@ -34,7 +35,7 @@ class JournalPartitionTest {
     /** In the command on both kinds of log, only on the journal, beside the command, and larger than Ratis' buffer. */
     private static final int[] SIZES = {10, 2_000, 60_000, 140_000, 2 * PartitionNode.ENTRY_BYTES_MAX};
 
-    private final long seed = Long.getLong("holdfast.seed", System.nanoTime());
+    private final long seed = Seeds.first();
     private final Random random = new Random(seed);
     private final List<PartitionNode> nodes = new ArrayList<>();
     private final List<HashCode> acknowledged = new ArrayList<>();
@@ -62,7 +63,6 @@ class JournalPartitionTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void shouldKeepTheSameRecordsOnAllReplicas(int replicasWithFiles) throws Exception {
-        System.out.println("-Dholdfast.seed=" + seed);
         withFiles = replicasWithFiles;
         startAll();
         append(SIZES);

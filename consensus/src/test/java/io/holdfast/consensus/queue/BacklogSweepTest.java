@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.util.Durations;
+import io.holdfast.build.Seeds;
 import io.holdfast.internal.v1.DeadRecord;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.Outcome;
@@ -278,7 +279,7 @@ class BacklogSweepTest {
 
     @Test
     void shouldKeepTheNewestRecordsThatFitBothLimits() {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         group.config.setBacklogMax(400).setBacklogBytesMax(9000);
         Deque<int[]> expected = new ArrayDeque<>();

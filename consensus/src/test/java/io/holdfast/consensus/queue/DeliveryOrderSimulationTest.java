@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
@@ -32,8 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Lets members take, fail, lose, park and redrive records at random, and compares each delivery with the one that the
  * group's order allows: of one key one record at a time, and the next only when it is settled. With odd seeds the group has a filter.
- *
- * <p>{@code -Dholdfast.seeds=10000} runs more of them, {@code -Dholdfast.seed=N} one.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class DeliveryOrderSimulationTest {
@@ -54,10 +53,7 @@ class DeliveryOrderSimulationTest {
     }
 
     private static void run(QueueOrder order, QueuePriority priority) {
-        String only = System.getProperty("holdfast.seed");
-        long first = only == null ? 0 : Long.parseLong(only);
-        long seeds = only == null ? Integer.getInteger("holdfast.seeds", 20) : 1;
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (long seed : Seeds.many(20)) {
             new Run(order, priority, seed).go();
         }
     }

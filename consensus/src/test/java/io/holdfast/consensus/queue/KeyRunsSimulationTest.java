@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.common.collect.Lists;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.queue.state.QueueState;
 import io.holdfast.consensus.queue.state.Status;
 import io.holdfast.consensus.queue.state.StatusRange;
@@ -27,19 +28,15 @@ import org.junit.jupiter.api.Test;
  * Members with and without runs settle their records in any order, while leases expire, requests share entries, entries are lost and the
  * leader changes. At all times the records of a key are settled ones, then those of one lease, then the rest. In the end all are settled.
  * With every fourth seed, so many keys share so little memory that their lists hold two offsets.
- *
- * <p>{@code -Dholdfast.seeds=10000} runs more of them, {@code -Dholdfast.seed=N} one.
  */
 class KeyRunsSimulationTest {
     private static final int STEPS = 300;
 
     @Test
     void shouldSettleTheRecordsOfEachKeyInOrder() {
-        Long only = Long.getLong("holdfast.seed");
-        LongStream seeds =
-                only == null ? LongStream.range(0, Integer.getInteger("holdfast.seeds", 24)) : LongStream.of(only);
-        seeds.forEach(seed ->
-                assertThatCode(new Simulation(seed)::run).as("seed " + seed).doesNotThrowAnyException());
+        for (long seed : Seeds.many(24)) {
+            assertThatCode(new Simulation(seed)::run).as("seed " + seed).doesNotThrowAnyException();
+        }
     }
 
     private static final class Simulation {

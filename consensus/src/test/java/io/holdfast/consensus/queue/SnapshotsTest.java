@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.queue.state.SettledOffsets;
 import io.holdfast.internal.v1.QueueSaveSnapshot;
 import io.holdfast.internal.v1.QueueSeek;
@@ -122,7 +123,7 @@ class SnapshotsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldReturnToAnyPatternOfSettledRecords(boolean hasFilter) {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         queues.inFlightMax = 1000;
         if (hasFilter) {

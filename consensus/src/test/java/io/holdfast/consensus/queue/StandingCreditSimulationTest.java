@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue;
 import static io.holdfast.consensus.queue.TestQueues.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.internal.v1.RunPhase;
 import io.holdfast.v1.Outcome;
 import java.time.Duration;
@@ -23,8 +24,7 @@ import org.junit.jupiter.api.Test;
 class StandingCreditSimulationTest {
     @Test
     void shouldKeepOrderLimitsAndCounts() {
-        long first = Long.getLong("holdfast.seed", new Random().nextLong());
-        for (long seed = first; seed < first + 300; seed++) {
+        for (long seed : Seeds.many(300)) {
             try {
                 new Run(new Random(seed)).go();
             } catch (AssertionError | RuntimeException e) {

@@ -3,6 +3,7 @@ package io.holdfast.consensus.ratis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
@@ -61,8 +62,7 @@ class InlineApplyTest {
 
     @Test
     void shouldApplyEachEntryOnceAndOnlyQuickOnesOnALoop() throws Exception {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("-Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         List<Long> answers = new ArrayList<>();
 

@@ -3,6 +3,7 @@ package io.holdfast.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
@@ -71,8 +72,7 @@ class JournalRaftLogTest {
 
     @Test
     void shouldKeepWhatItConfirmsThroughTruncationsCheckpointsAndRestarts() throws Exception {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("-Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         List<JournalFollower> all = List.of(one, other);
         int[] commits = {-1, -1};

@@ -3,6 +3,7 @@ package io.holdfast.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.files.RaftLogFile;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,13 +29,8 @@ class TornLogTest {
     @TempDir
     private Path folder;
 
-    private final long seed = Long.getLong("holdfast.seed", System.nanoTime());
+    private final long seed = Seeds.first();
     private final Random random = new Random(seed);
-
-    @BeforeEach
-    void printSeed() {
-        System.out.println("-Dholdfast.seed=" + seed);
-    }
 
     @Test
     void shouldEndBeforeAnEntryThatIsThereInPart() throws Exception {

@@ -6,6 +6,7 @@ import static io.holdfast.internal.v1.RetainResult.RETAIN_RESULT_UNCHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.partition.TableReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -169,7 +170,7 @@ class RetainedTableTest {
 
     @Test
     void shouldHaveTheSameRowsAfterRestartsAndCopies() throws IOException {
-        long seed = Long.getLong("holdfast.seed", new Random().nextLong());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         bytesMax = 500;
         TableReplica<RetainedTable> other = newReplica(2);

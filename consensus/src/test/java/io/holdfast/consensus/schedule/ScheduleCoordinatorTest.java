@@ -3,6 +3,7 @@ package io.holdfast.consensus.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.ComponentRows;
 import io.holdfast.consensus.component.TableQuestion;
@@ -47,7 +48,7 @@ class ScheduleCoordinatorTest {
 
     @Test
     void shouldKeepTheOrderWhenThePartitionRefusesSome() throws Exception {
-        long seed = Long.getLong("holdfast.seed", 31L);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         for (int i = 0; i < RECORDS; i++) {
             table.add(1000 + random.nextInt(5), ByteString.copyFrom(new byte[100]));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.partition.TableReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.state.StateTables;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ScheduleSimulationTest {
     private static final int STEPS = 80;
-    private static final long SEEDS = Long.getLong("holdfast.seeds", 60);
+    private static final long[] SEEDS = Seeds.many(60);
 
     @TempDir
     Path folder;
@@ -80,7 +81,7 @@ class ScheduleSimulationTest {
     @Test
     void shouldKeepTheSameOnEveryReplicaThroughRestartsAndCopies() throws IOException {
         try (StateTables tables = StateTables.open(folder.resolve("state"), folder.resolve("native"))) {
-            for (long seed = 1; seed <= SEEDS; seed++) {
+            for (long seed : SEEDS) {
                 run(seed, tables);
             }
         }

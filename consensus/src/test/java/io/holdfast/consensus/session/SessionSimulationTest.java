@@ -2,6 +2,7 @@ package io.holdfast.consensus.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,11 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Clients publish at QoS 2 through a shard whose leaders change, over a network that loses and delays calls, while their nodes crash and the
- * topic is full at times. {@code -Dholdfast.seed} repeats one run, and {@code -Dholdfast.seeds} runs more.
+ * topic is full at times.
  */
 class SessionSimulationTest {
-    private static final long FIRST_SEED = Long.getLong("holdfast.seed", 1);
-    private static final long SEEDS = Long.getLong("holdfast.seeds", Long.getLong("holdfast.seed") == null ? 20 : 1);
+    private static final long[] SEEDS = Seeds.many(20);
 
     @TempDir
     Path folder;
@@ -25,7 +25,7 @@ class SessionSimulationTest {
     @Test
     void shouldStoreEachAcknowledgedMessageAndEachWillExactlyOnce() throws IOException {
         try (StateTables tables = StateTables.open(folder.resolve("state"), folder.resolve("native"))) {
-            for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+            for (long seed : SEEDS) {
                 try {
                     run(seed, tables);
                 } catch (AssertionError | RuntimeException e) {

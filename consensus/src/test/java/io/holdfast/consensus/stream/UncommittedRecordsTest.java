@@ -3,6 +3,7 @@ package io.holdfast.consensus.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.TransactionKey;
 import io.holdfast.consensus.partition.TableReplica;
@@ -44,8 +45,7 @@ class UncommittedRecordsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3})
     void shouldShowAndDisplaceRecordsOnlyAtTheCommit(int perSubject, @TempDir Path folder) throws IOException {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("-Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         StreamRules rules = StreamRules.newBuilder()
                 .setTopic("t")

@@ -2,6 +2,7 @@ package io.holdfast.consensus.subject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.state.DerivedTable;
 import io.holdfast.subject.Subject;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SubjectIndexModelTest {
     private static final List<String> TOKENS = List.of("a", "a-", "b", "c", "d");
 
-    private final long seed = Long.getLong("holdfast.seed", new Random().nextLong());
+    private final long seed = Seeds.first();
     private final Random random = new Random(seed);
     private final Map<GroupId, IndexSource> wanted = new HashMap<>();
 

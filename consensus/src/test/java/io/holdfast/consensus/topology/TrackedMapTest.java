@@ -2,6 +2,7 @@ package io.holdfast.consensus.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -30,7 +31,7 @@ class TrackedMapTest {
 
     @Test
     void shouldFindTheDifferencesBetweenAnyTwoVersions() {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         List<TrackedMap<Integer, String>> versions = new ArrayList<>(List.of(TrackedMap.empty()));
         for (int i = 0; i < 2_000; i++) {

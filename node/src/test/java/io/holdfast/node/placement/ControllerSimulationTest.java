@@ -2,6 +2,7 @@ package io.holdfast.node.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.metadata.MetadataCommands;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.Test;
  * nobody has anything who should not, all are balanced, and those removed are gone.
  */
 class ControllerSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 15);
+    private static final long[] SEEDS = Seeds.many(15);
     private static final int STEPS = 400;
     /** Little and long: there several things have to go wrong with the same partition. */
     private static final int STEPS_LONG = 4_000;
@@ -54,26 +55,26 @@ class ControllerSimulationTest {
 
     @Test
     void nothingIsLostAndEverythingArrives() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS) {
             if (seed % 4 == 0) {
                 new World(seed, 5, 1, 6).run(STEPS_LONG);
             } else if (seed % 50 == 29) {
                 new World(seed, 120, 300, 200).run(STEPS);
             } else {
-                new World(seed, 3 + seed % 6, 1 + seed % 8, 20).run(STEPS);
+                new World(seed, 3 + Math.floorMod(seed, 6), 1 + Math.floorMod(seed, 8), 20).run(STEPS);
             }
         }
     }
 
     @Test
     void aNodeThatDiesAfterThePlanTakesNoMajority() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS) {
             new World(seed, 3, 6, 3).shrinkWhileANodeDies();
         }
     }
 
     private static final class World {
-        private final int seed;
+        private final long seed;
         private final Random random;
         private final int nodesMax;
         private final List<MetadataImage> history = new ArrayList<>();
@@ -85,7 +86,7 @@ class ControllerSimulationTest {
         private long time;
         private long records;
 
-        World(int seed, int nodeCount, int partitions, int nodesMax) throws IOException {
+        World(long seed, int nodeCount, int partitions, int nodesMax) throws IOException {
             this.seed = seed;
             this.nodesMax = nodesMax;
             this.random = new Random(seed);

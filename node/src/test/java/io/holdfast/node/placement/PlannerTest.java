@@ -2,6 +2,7 @@ package io.holdfast.node.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PlannerTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 200);
+    private static final long[] SEEDS = Seeds.many(200);
 
     @Test
     void nothingMovesWhereAllIsWell() {
@@ -233,7 +234,7 @@ class PlannerTest {
     /** Random clusters and changes: the moves end, and the result is balanced. */
     @Test
     void everyClusterComesToRestBalanced() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS) {
             Random random = new Random(seed);
             int racks = random.nextInt(4);
             int count = 3 + random.nextInt(12);
@@ -273,7 +274,7 @@ class PlannerTest {
     }
 
     private static void check(
-            int seed, int racks, List<PlannedNode> nodes, List<PlannedPartition> partitions, int replicas) {
+            long seed, int racks, List<PlannedNode> nodes, List<PlannedPartition> partitions, int replicas) {
         Set<Integer> staying = new HashSet<>();
         nodes.stream().filter(PlannedNode::stays).forEach(node -> staying.add(node.id()));
         for (PlannedPartition partition : partitions) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.node.request.Principal;
 import io.holdfast.v1.ListSchemasRequest;
@@ -148,7 +149,7 @@ class SchemaStoreTest {
 
     @Test
     void shouldKeepOneMeaningOfEachIdInARandomHistory() {
-        long seed = Long.getLong("holdfast.seed", 1);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         Map<Integer, SchemaDefinition> meanings = new HashMap<>();
         for (int step = 0; step < 300; step++) {

@@ -2,6 +2,7 @@ package io.holdfast.protocols.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.filter.Selector;
 import io.holdfast.protocols.DamagedInputs;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random selectors have the results that they have in ActiveMQ. */
 class SelectorAgreementTest {
-    private final long seed = Long.getLong("holdfast.seed", 1);
+    private final long seed = Seeds.first();
     private final Random random = new Random(seed);
 
     @Test
@@ -74,6 +75,7 @@ class SelectorAgreementTest {
     @Test
     void shouldReadOrRefuseDamagedSelectors() {
         DamagedInputs.feed(
+                Seeds.first(),
                 SelectorFuzzer::fuzzerTestOneInput,
                 Stream.of(
                                 "a LIKE 'x!%_%' ESCAPE '!' OR b NOT IN ('1', 'it''s')",

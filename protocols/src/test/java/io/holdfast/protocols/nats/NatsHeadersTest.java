@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.protocols.nats.headers.HeaderSupport;
 import io.holdfast.protocols.nats.headers.NatsHeaders;
@@ -80,8 +81,7 @@ class NatsHeadersTest {
 
     @Test
     void shouldWriteAWellFormedBlockForAnyHeaders() {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("NatsHeadersTest: -Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             List<RecordHeader> headers = new ArrayList<>();

@@ -3,24 +3,19 @@ package io.holdfast.protocols.nats;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NatsParserTest {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
-    private static final int ROUNDS = Integer.getInteger("holdfast.seeds", 500);
+    private static final long SEED = Seeds.first();
+    private static final int ROUNDS = Seeds.count(500);
 
     private final Random random = new Random(SEED);
-
-    @BeforeAll
-    static void printSeed() {
-        System.out.println("NatsParserTest: -Dholdfast.seed=" + SEED);
-    }
 
     private static List<String> parse(String input) {
         return ParsedCommands.of(input.getBytes(ISO_8859_1));

@@ -2,6 +2,7 @@ package io.holdfast.protocols.nsq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.protocols.DamagedInputs;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,6 @@ class NsqCommandTest {
                         .getBytes(StandardCharsets.ISO_8859_1);
         assertThat(NsqCommandFuzzer.read(valid, 1)).hasSize(5).doesNotHaveAnyElementsOfTypes(String.class);
 
-        DamagedInputs.feed(NsqCommandFuzzer::fuzzerTestOneInput, valid);
+        DamagedInputs.feed(Seeds.first(), NsqCommandFuzzer::fuzzerTestOneInput, valid);
     }
 }

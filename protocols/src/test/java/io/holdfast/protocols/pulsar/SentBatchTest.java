@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.luben.zstd.Zstd;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.node.message.RecordAttributes;
 import io.holdfast.node.request.Headers;
 import io.holdfast.v1.Record;
@@ -146,8 +147,7 @@ class SentBatchTest {
     }
 
     private static Random seeded() {
-        long seed = Long.getLong("holdfast.seed", 1);
-        System.out.println("seed " + seed);
+        long seed = Seeds.first();
         return new Random(seed);
     }
 

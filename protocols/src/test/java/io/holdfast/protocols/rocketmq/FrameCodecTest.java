@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.luben.zstd.Zstd;
 import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.protocols.DamagedInputs;
@@ -34,8 +35,7 @@ class FrameCodecTest {
     private static final int ZLIB = 0x301;
 
     private static Random seeded() {
-        long seed = Long.getLong("holdfast.seed", 1);
-        System.out.println("seed " + seed);
+        long seed = Seeds.first();
         return new Random(seed);
     }
 
@@ -180,6 +180,7 @@ class FrameCodecTest {
     @Test
     void shouldReadOrRefuseDamagedFrames() throws IOException {
         DamagedInputs.feed(
+                Seeds.first(),
                 FrameFuzzer::fuzzerTestOneInput,
                 Stream.of(
                                 send(SendRequest.BATCH, 0, batch(3)),

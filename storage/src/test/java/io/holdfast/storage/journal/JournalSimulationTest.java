@@ -3,6 +3,7 @@ package io.holdfast.storage.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,12 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Random records of several groups, checkpoints, dropped files and crashes, against a model in memory. A crash keeps any of the sectors that
  * the last flush wrote.
- *
- * <p>{@code -Dholdfast.seeds=10000} runs more of them, {@code -Dholdfast.seed=N} begins with one.
  */
 class JournalSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 15);
-    private static final long SEED = Long.getLong("holdfast.seed", 1);
+    private static final long[] SEEDS = Seeds.many(15);
 
     @TempDir
     Path root;
@@ -34,7 +32,7 @@ class JournalSimulationTest {
     @Test
     void shouldHaveEverythingThatWasFlushed() throws Exception {
         int incomplete = 0;
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+        for (long seed : SEEDS) {
             Run run = new Run(seed, root.resolve("seed-" + seed));
             try {
                 run.run(400);
@@ -43,7 +41,7 @@ class JournalSimulationTest {
             }
             incomplete += run.incomplete;
         }
-        assertThat(incomplete).as("incomplete batches").isGreaterThan(SEEDS / 2);
+        assertThat(incomplete).as("incomplete batches").isGreaterThan(SEEDS.length / 2);
     }
 
     private static final class Run {

@@ -3,6 +3,7 @@ package io.holdfast.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -75,7 +76,7 @@ class GrowingFileTest {
 
     @Test
     void shouldReadTheNewestBytesWhileTheyMoveToTheFile() throws IOException {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         byte[] all = new byte[500_000];
         random.nextBytes(all);

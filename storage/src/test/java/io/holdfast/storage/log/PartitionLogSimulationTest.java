@@ -2,6 +2,7 @@ package io.holdfast.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,15 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
  * random part of what was written behind and not flushed yet.
  */
 class PartitionLogSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 25);
-    private static final long SEED = Long.getLong("holdfast.seed", 1L);
+    private static final long[] SEEDS = Seeds.many(25);
 
     @TempDir
     Path root;
 
     @Test
     void shouldMatchTheModelOverCrashes() throws Exception {
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+        for (long seed : SEEDS) {
             Path directory = root.resolve("seed-" + seed);
             try {
                 new Run(seed, directory).run(300);

@@ -2,16 +2,14 @@ package io.holdfast.consensus.engine.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs {@link World worlds} of one minute, and checks the {@link Invariants} after every step.
- *
- * <p>{@code -Dholdfast.seeds=10000} runs more of them, {@code -Dholdfast.seed=N} begins with one.
  */
 class MemberSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 20);
-    private static final long SEED = Long.getLong("holdfast.seed", 1);
+    private static final long[] SEEDS = Seeds.many(20);
 
     @Test
     void shouldKeepItsPromisesWhateverHappens() {
@@ -22,7 +20,7 @@ class MemberSimulationTest {
         long changes = 0;
         long crashes = 0;
         long replacements = 0;
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+        for (long seed : SEEDS) {
             World world = new World(seed, new Rules(), true);
             world.holdsEntries = seed % 2 == 0;
             try {
@@ -41,10 +39,11 @@ class MemberSimulationTest {
             crashes += world.crashes;
             replacements += world.replacements;
         }
-        System.out.println(SEEDS + " worlds: " + steps + " steps, " + entries + " entries, " + leaders + " leaders, "
-                + reads + " reads, " + changes + " changes of members, " + replacements + " deleted replicas, "
-                + crashes + " crashes");
-        assertThat(entries).as("entries: with few, nothing is tested").isGreaterThan(100L * SEEDS);
-        assertThat(reads).isGreaterThan(10L * SEEDS);
+        System.out.println(
+                SEEDS.length + " worlds: " + steps + " steps, " + entries + " entries, " + leaders + " leaders, "
+                        + reads + " reads, " + changes + " changes of members, " + replacements + " deleted replicas, "
+                        + crashes + " crashes");
+        assertThat(entries).as("entries: with few, nothing is tested").isGreaterThan(100L * SEEDS.length);
+        assertThat(reads).isGreaterThan(10L * SEEDS.length);
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.consensus.queue.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.component.AppliedEntry;
 import io.holdfast.consensus.component.Stamps;
 import io.holdfast.consensus.transaction.OpenTransactions;
@@ -43,8 +44,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Gives the same random commands to {@link QueueTable}, on three replicas of which some are restored from rows in between or
  * replay the commands since their last rows, and to {@link QueueModel}; compares everything after each.
- *
- * <p>{@code -Dholdfast.seeds=10000} runs more of them, {@code -Dholdfast.seed=N} one.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class QueueStateSimulationTest {
@@ -53,13 +52,7 @@ class QueueStateSimulationTest {
 
     @Test
     void shouldDoWhatTheModelDoes() {
-        String only = System.getProperty("holdfast.seed");
-        if (only != null) {
-            new Run(Long.parseLong(only)).go();
-            return;
-        }
-        int seeds = Integer.getInteger("holdfast.seeds", 100);
-        for (long seed = 0; seed < seeds; seed++) {
+        for (long seed : Seeds.many(100)) {
             new Run(seed).go();
         }
     }

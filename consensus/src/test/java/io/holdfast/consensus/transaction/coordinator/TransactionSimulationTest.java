@@ -3,28 +3,27 @@ package io.holdfast.consensus.transaction.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.transaction.coordinator.TransactionSimulation.Bug;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code -Dholdfast.seeds=N} runs more seeds, and {@code -Dholdfast.seed=S} begins with another one. */
 class TransactionSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 30);
-    private static final long FIRST_SEED = Long.getLong("holdfast.seed", 1);
+    private static final long[] SEEDS = Seeds.many(30);
     private static final long DURATION_MS = 60_000;
 
     @Test
     void shouldKeepThePromisesWhileMessagesAreLateLostAndDuplicated() {
         long commits = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        for (long seed : SEEDS) {
             try {
                 commits += new TransactionSimulation(seed, Bug.NONE).run(DURATION_MS);
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }
         }
-        assertThat(commits).as("commits of all seeds").isGreaterThan(10L * SEEDS);
+        assertThat(commits).as("commits of all seeds").isGreaterThan(10L * SEEDS.length);
     }
 
     @ParameterizedTest

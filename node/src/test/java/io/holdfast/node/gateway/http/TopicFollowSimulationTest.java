@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.EmbeddedGateways;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -40,15 +41,14 @@ import org.junit.jupiter.api.Test;
  * was deleted.
  */
 class TopicFollowSimulationTest {
-    private static final long SEEDS = Long.getLong("holdfast.seeds", 100);
-    private static final Long ONLY = Long.getLong("holdfast.seed");
+    private static final long[] SEEDS = Seeds.many(100);
     private static final int STEPS = 400;
     private static final int PARTITIONS = 3;
     private static final long TOPIC_ID = 7;
 
     @Test
     void shouldMissAndRepeatNothing() throws IOException {
-        for (long seed = ONLY == null ? 0 : ONLY; seed < (ONLY == null ? SEEDS : ONLY + 1); seed++) {
+        for (long seed : SEEDS) {
             new Simulation(seed).run();
         }
     }

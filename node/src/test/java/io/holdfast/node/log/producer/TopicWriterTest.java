@@ -3,6 +3,7 @@ package io.holdfast.node.log.producer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.PartitionAssignment;
@@ -374,8 +375,7 @@ class TopicWriterTest {
 
     @Test
     void shouldStoreEachMessageOnceAndInOrderWhileAnswersAreLostAndKeysMove() {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("-Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         for (int run = 0; run < 30; run++) {
             log = new FakeHomeLog();

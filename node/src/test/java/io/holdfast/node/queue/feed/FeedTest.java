@@ -3,6 +3,7 @@ package io.holdfast.node.queue.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.FeedTerms;
 import io.holdfast.node.message.ConsumerOptions;
@@ -361,8 +362,7 @@ class FeedTest {
 
     @Test
     void shouldLoseNoMessageAndNoCreditWhenAnswersAreLostAndLeadersChange() {
-        long seed = Long.getLong("holdfast.seed", new Random().nextLong());
-        System.out.println("replay with -Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         Random seeds = new Random(seed);
         for (int run = 0; run < 100; run++) {
             simulate(new Random(seeds.nextLong()));

@@ -2,6 +2,7 @@ package io.holdfast.node.subject.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.subject.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,23 +14,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Subscribers come and go, while links break, lose batches and are replaced. {@code -Dholdfast.seed=N} replays one run. */
+/** Subscribers come and go, while links break, lose batches and are replaced. */
 class InterestSimulationTest {
     private static final int NODES = 4;
-    private static final int SEEDS = 40;
+    private static final long[] SEEDS = Seeds.many(40);
     private static final int STEPS = 1_500;
     private static final List<String> SUBJECTS = List.of("a", "b", "a.a", "a.b", "b.a", "a.b.c", "b.b.c");
     private static final List<String> WILDCARDS = List.of("*", ">", "a.*", "a.>", "*.b", "*.b.*");
 
     @Test
     void shouldLetEveryNodeKnowEverySubscriptionInTheEnd() {
-        Long chosen = Long.getLong("holdfast.seed");
-        for (long seed = 0; seed < (chosen == null ? SEEDS : 1); seed++) {
-            long used = chosen == null ? seed : chosen;
+        for (long seed : SEEDS) {
             try {
-                new Run(used).run();
+                new Run(seed).run();
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("replay with -Dholdfast.seed=" + used, e);
+                throw new AssertionError("replay with -Dholdfast.seed=" + seed, e);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.holdfast.node.subject.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.node.request.Headers;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ReadLastValuesRequest;
@@ -23,13 +24,12 @@ import org.junit.jupiter.api.Test;
 
 /** Partitions answer with short pages, empty pages and failures, and the reader begins again in the middle. */
 class LastValueMergeTest {
-    private static final long SEEDS = Long.getLong("holdfast.seeds", 40);
-    private static final Long ONLY = Long.getLong("holdfast.seed");
+    private static final long[] SEEDS = Seeds.many(40);
     private static final ByteString LARGE = ByteString.copyFrom(new byte[300_000]);
 
     @Test
     void shouldGiveTheLatestRecordOfEachSubjectOnceAndInOrder() {
-        for (long seed = ONLY == null ? 0 : ONLY; seed < (ONLY == null ? SEEDS : ONLY + 1); seed++) {
+        for (long seed : SEEDS) {
             Topic topic = new Topic(new Random(seed));
             List<String> found = new ArrayList<>();
             LastValueMerge merge = topic.merge();

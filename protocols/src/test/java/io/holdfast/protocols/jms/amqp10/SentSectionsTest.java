@@ -3,6 +3,7 @@ package io.holdfast.protocols.jms.amqp10;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import io.holdfast.protocols.DamagedInputs;
 import io.holdfast.protocols.jms.AmqpValues;
 import io.holdfast.protocols.jms.JmsBody;
@@ -42,6 +43,7 @@ class SentSectionsTest {
     @Test
     void shouldDeliverOrRefuseDamagedMessages() {
         DamagedInputs.feed(
+                Seeds.first(),
                 SectionsFuzzer::fuzzerTestOneInput,
                 message(new AmqpValue<>("text")),
                 message(new Data(new byte[3])),

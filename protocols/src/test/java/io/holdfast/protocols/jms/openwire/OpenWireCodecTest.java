@@ -3,6 +3,7 @@ package io.holdfast.protocols.jms.openwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.protocols.DamagedInputs;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -82,7 +83,9 @@ class OpenWireCodecTest {
             byte[] whole = frame(message, message instanceof ActiveMQTextMessage);
 
             DamagedInputs.feed(
-                    OpenWireFuzzer::fuzzerTestOneInput, Arrays.copyOfRange(whole, Integer.BYTES, whole.length));
+                    Seeds.first(),
+                    OpenWireFuzzer::fuzzerTestOneInput,
+                    Arrays.copyOfRange(whole, Integer.BYTES, whole.length));
         }
     }
 }

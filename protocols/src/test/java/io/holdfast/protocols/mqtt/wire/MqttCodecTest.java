@@ -2,6 +2,7 @@ package io.holdfast.protocols.mqtt.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBufUtil;
@@ -13,12 +14,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class MqttCodecTest {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
-    private static final int ROUNDS = Integer.getInteger("holdfast.seeds", 3_000);
+    private static final long SEED = Seeds.first();
+    private static final int ROUNDS = Seeds.count(3_000);
     private static final List<String> PACKETS = List.of(
             "102400044d51545405ee003c05110000000a00016305180000000100017700016d0001750000",
             "100d00044d5154540402003c000163",
@@ -29,11 +29,6 @@ class MqttCodecTest {
             "e0070005110000000a");
 
     private final Random random = new Random(SEED);
-
-    @BeforeAll
-    static void printSeed() {
-        System.out.println("CodecTest: -Dholdfast.seed=" + SEED);
-    }
 
     @Test
     void shouldAnswerDamagedPacketsWithAReasonCode() {

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.impl.AMQImpl;
+import io.holdfast.build.Seeds;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageProperties;
@@ -31,21 +32,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class AmqpParserTest {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
-    private static final int ROUNDS = Integer.getInteger("holdfast.seeds", 200);
+    private static final long SEED = Seeds.first();
+    private static final int ROUNDS = Seeds.count(200);
     private static final AMQP.Basic.Publish PUBLISH = new AMQP.Basic.Publish.Builder().build();
     private static final AMQP.BasicProperties PLAIN = new AMQP.BasicProperties();
 
     private final Random random = new Random(SEED);
-
-    @BeforeAll
-    static void printSeed() {
-        System.out.println("AmqpParserTest: -Dholdfast.seed=" + SEED);
-    }
 
     private static String errorOf(byte[]... frames) {
         return ParsedCommands.of(join(List.of(frames))).error();

@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.build.Seeds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,15 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the text of a frame, {@code |} stands for LF and {@code ^} for NUL. */
 class StompParserTest {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
-    private static final int ROUNDS = Integer.getInteger("holdfast.seeds", 200);
+    private static final long SEED = Seeds.first();
+    private static final int ROUNDS = Seeds.count(200);
 
     private final Random random = new Random(SEED);
-
-    @BeforeAll
-    static void printSeed() {
-        System.out.println("FrameParserTest: -Dholdfast.seed=" + SEED);
-    }
 
     private static ParsedFrames parse(String text, StompVersion version) {
         return ParsedFrames.of(text.replace('|', '\n').replace('^', '\0').getBytes(ISO_8859_1), version);

@@ -2,6 +2,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.node.message.BrokerMessage;
 import java.util.Comparator;
 import java.util.Random;
@@ -36,8 +37,7 @@ class ReadyMessagesTest {
 
     @Test
     void shouldAlwaysFindTheFirstMatch() {
-        long seed = Long.getLong("holdfast.seed", 1);
-        System.out.println("seed " + seed);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         TreeSet<QueuedMessage> model = new TreeSet<>(Comparator.comparingLong(QueuedMessage::position));
         Predicate<QueuedMessage> wants = message -> message.number % 5 == 0;

@@ -2,6 +2,7 @@ package io.holdfast.protocols.rabbitmq.temporary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.ConsumerOptions;
 import io.holdfast.node.message.Credit;
@@ -28,22 +29,19 @@ import org.junit.jupiter.api.Test;
 
 /**
  * One queue with random arguments must do what {@link QueueModel} does, after each of many random calls. Odd seeds call it through a link.
- * {@code -Dholdfast.seed=N} replays one run.
  */
 class TemporaryQueueSimulationTest {
-    private static final int SEEDS = Integer.getInteger("holdfast.seeds", 200);
+    private static final long[] SEEDS = Seeds.many(200);
     private static final int STEPS = 400;
     private static final long MILLISECOND = 1_000_000;
 
     @Test
     void shouldDoWhatTheModelDoes() {
-        Long chosen = Long.getLong("holdfast.seed");
-        for (long seed = 0; seed < (chosen == null ? SEEDS : 1); seed++) {
-            long used = chosen == null ? seed : chosen;
+        for (long seed : SEEDS) {
             try {
-                new Run(used).run();
+                new Run(seed).run();
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("replay with -Dholdfast.seed=" + used, e);
+                throw new AssertionError("replay with -Dholdfast.seed=" + seed, e);
             }
         }
     }

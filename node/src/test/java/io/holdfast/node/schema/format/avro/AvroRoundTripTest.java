@@ -3,6 +3,7 @@ package io.holdfast.node.schema.format.avro;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.node.schema.format.ParsedSchema;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Avro's own writer makes records of random schemas. Names and strings are chosen to make unions ambiguous. */
 class AvroRoundTripTest {
-    private static final long SEED = Long.getLong("holdfast.seed", System.nanoTime());
-    private static final int SCHEMAS = Integer.getInteger("holdfast.seeds", 200);
+    private static final long SEED = Seeds.first();
+    private static final int SCHEMAS = Seeds.count(200);
     private static final List<String> NAMES = List.of("string", "map", "null", "NaN", "T1");
 
     private final Random random = new Random(SEED);

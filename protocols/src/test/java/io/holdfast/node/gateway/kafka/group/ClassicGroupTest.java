@@ -3,6 +3,7 @@ package io.holdfast.node.gateway.kafka.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.node.gateway.kafka.group.ClassicGroup.Joined;
 import io.holdfast.node.gateway.kafka.group.ClassicGroup.Synced;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
@@ -194,7 +195,7 @@ class ClassicGroupTest {
     /** Random members: those of a generation agree on its members, and none waits without end. */
     @Test
     void shouldKeepMembersOfAGenerationTogether() {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         Map<Integer, String> leaders = new HashMap<>();
         Map<String, CompletableFuture<Joined>> joins = new HashMap<>();

@@ -3,6 +3,7 @@ package io.holdfast.protocols.mqtt.session.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -239,7 +240,7 @@ class QosSenderTest {
 
     @Test
     void shouldDeliverQos2OnceAndInOrderOverAnyCrash() {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
+        long seed = Seeds.first();
         Random random = new Random(seed);
         List<String> values = IntStream.range(0, 2_000).mapToObj(i -> "m" + i).toList();
         append(Qos.EXACTLY_ONCE, values.toArray(String[]::new));

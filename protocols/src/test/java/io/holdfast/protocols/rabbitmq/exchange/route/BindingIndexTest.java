@@ -2,6 +2,7 @@ package io.holdfast.protocols.rabbitmq.exchange.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.ExchangeType;
@@ -77,8 +78,7 @@ class BindingIndexTest {
     @EnumSource(
             names = {"EXCHANGE_TYPE_DIRECT", "EXCHANGE_TYPE_FANOUT", "EXCHANGE_TYPE_TOPIC", "EXCHANGE_TYPE_HEADERS"})
     void shouldFindWhatACheckOfEachBindingFindsWhileBindingsChange(ExchangeType type) {
-        long seed = Long.getLong("holdfast.seed", System.nanoTime());
-        System.out.println("-Dholdfast.seed=" + seed);
+        long seed = Seeds.first();
         Random random = new Random(seed);
         BindingIndex index = BindingIndex.of(type);
         List<Binding> bindings = new ArrayList<>();
