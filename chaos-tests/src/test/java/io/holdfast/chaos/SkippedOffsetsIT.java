@@ -14,8 +14,10 @@ import io.holdfast.client.QueueDelivery;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueSettings;
 import io.holdfast.client.SeekTarget;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,20 +135,73 @@ class SkippedOffsetsIT extends AmqpCluster {
     void shouldGiveAKafkaConsumerInsideTheGapTheNextRecord() {
         create("read");
         publishAroundAGap("read");
-        var partition = new org.apache.kafka.common.TopicPartition("read", 0);
+
+        assertThat(readWithKafka("read", 7)).containsExactly("after");
+    }
+
+    /** A consumer of Kafka whose offset is before the start of the log continues at the end. */
+    @Test
+    void shouldKeepTheGapWhenRetentionDeletesTheRecordBeforeIt() {
+        client.topics()
+                .create(
+                        "trimmed",
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .retainFor(Duration.ofHours(1))
+                                .build());
+        try (Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of("trimmed", null, "before".getBytes(UTF_8)))
+                    .join();
+            skip("trimmed");
+            WallClock.setOffset(Duration.ofHours(2));
+            producer.send(ProducerRecord.of("trimmed", null, "after".getBytes(UTF_8)))
+                    .join();
+
+            RunningCluster.await("the first trim", PATIENCE, () -> start("trimmed") > 0);
+            assertThat(start("trimmed")).isEqualTo(1);
+            assertThat(readWithKafka("trimmed", 1)).containsExactly("after");
+
+            WallClock.setOffset(Duration.ofHours(4));
+            RunningCluster.await("the trim of the gap", PATIENCE, () -> start("trimmed") == GAP + 2);
+        } finally {
+            WallClock.setOffset(Duration.ZERO);
+        }
+    }
+
+    @Test
+    void shouldKeepTheGapWhenAStreamRemovesTheRecordBeforeIt() {
+        StreamConfig one = StreamConfig.builder().recordsMax(1).build();
+        client.topics()
+                .create(
+                        "limited",
+                        TopicConfig.builder().partitions(1).stream(one).build());
+        publishAroundAGap("limited");
+
+        RunningCluster.await("the trim", PATIENCE, () -> start("limited") > 0);
+        assertThat(start("limited")).isEqualTo(1);
+        assertThat(readWithKafka("limited", 1)).containsExactly("after");
+    }
+
+    private static long start(String topic) {
+        return client.topics().offsets(topic, Position.earliest()).get(0);
+    }
+
+    /** Returns the first values that arrive. */
+    private static List<String> readWithKafka(String topic, long offset) {
+        var partition = new org.apache.kafka.common.TopicPartition(topic, 0);
         List<String> values = new ArrayList<>();
         try (KafkaConsumer<String, String> kafka = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", cluster.kafkaAddress(2)),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             kafka.assign(List.of(partition));
-            kafka.seek(partition, 7);
+            kafka.seek(partition, offset);
             RunningCluster.await("a record", PATIENCE, () -> {
                 kafka.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
                 return !values.isEmpty();
             });
         }
-        assertThat(values).containsExactly("after");
+        return values;
     }
 
     @Test

@@ -28,6 +28,10 @@ class CopiesIT {
         return LongStream.of(Seeds.many(1));
     }
 
+    static LongStream recoverySeeds() {
+        return LongStream.of(Seeds.many(1, 101));
+    }
+
     @AfterEach
     void resetClock() {
         WallClock.setOffset(Duration.ZERO);
@@ -112,7 +116,7 @@ class CopiesIT {
     }
 
     @ParameterizedTest(name = "recovery, seed {0}")
-    @MethodSource("seeds")
+    @MethodSource("recoverySeeds")
     void shouldRecoverFromOneOfThreeNodes(long seed) throws Exception {
         try (Site site = new Site(3)) {
             History history = new History(Way.RECOVERY, seed, site);

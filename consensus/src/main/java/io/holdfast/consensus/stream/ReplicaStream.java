@@ -263,7 +263,11 @@ public final class ReplicaStream implements ReplicaComponent {
         StreamCommand.Builder release = ask(table -> StreamCommand.newBuilder()
                 .addAllReleased(Compactions.command(table.unreleased(until)).getRemovedList())
                 .setReleasedBefore(
-                        table.isStream() ? Math.min(trimmable, table.firstOffset(replica.highWatermark())) : 0));
+                        table.isStream()
+                                ? replica.log()
+                                        .skipped()
+                                        .usedUntil(Math.min(trimmable, table.firstOffset(replica.highWatermark())))
+                                : 0));
         return release.getReleasedCount() > 0
                         || release.getReleasedBefore() > replica.log().startOffset()
                 ? release
