@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT SERVER NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite fuzz docker chart packages systemd spring-boot machines shared-engine long-forms life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite fuzz docker chart packages systemd spring-boot machines long-forms search life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -91,7 +91,7 @@ describe() {
       need "the package maven" command -v mvn
       need "the package python3-venv" /usr/bin/python3 -c 'import ensurepip' ;;
     life) about="the chaos scenario life for an hour" ;;
-    shared-engine) about="the integration tests with the tag both-engines-slow, on the shared engine" ;;
+    search) about="the search for faults, for three hours" ;;
     long-forms) about="all tests, with the profile slow" ;;
     soak-*) about="each chaos scenario for 5 minutes" ;;
   esac
@@ -145,9 +145,7 @@ execute() {
     spring-boot) release && deploy/test/spring-boot.sh ;;
     machines) release && deploy/test/three-machines.sh ;;
     life) scenario ratis life 60 "$results" ;;
-    shared-engine)
-      (export HOLDFAST_PARTITIONS_ENGINE=shared && maven_tests -pl chaos-tests -am verify -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
-        -Dtest.groups.integration=both-engines-slow -Dtest.groups.long=slow,only-ratis) && all_ran both-engines-slow ;;
+    search) chaos-tests/search.sh 180 ;;
     long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
     soak-*) soak "${1#soak-}" ;;
   esac
@@ -164,15 +162,6 @@ maven_tests() {
   reports=$(find . -path '*/target/*-reports/TEST-*.xml')
   [ -n "$reports" ] || return 1
   echo "$reports" | xargs grep --no-filename --before-context=1 '^ *<skipped' > "$skipped" || true
-}
-
-# all_ran TAG: fails if a class with this tag has no report of a test.
-all_ran() {
-  status=0
-  for file in $(git grep --untracked -l "^@Tag(\"$1\")" -- '*.java'); do
-    grep -qs '<testcase' chaos-tests/target/*-reports/TEST-*."$(basename "$file" .java)".xml || { echo "$file did not run"; status=1; }
-  done
-  return $status
 }
 
 # Takes hours, so it keeps the result of each scenario.

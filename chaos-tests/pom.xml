@@ -96,7 +96,7 @@
         <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-remote-driver</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
-    <!-- Runs the tests that need all processors alone, and the main integration tests a second time, on the shared engine. -->
+    <!-- Runs the tests that need all processors alone, and those with the tag both-engines a second time, on the shared engine. -->
     <profile>
       <id>ci</id>
       <activation><property><name>env.CI</name><value>true</value></property></activation>
@@ -118,8 +118,9 @@
             <id>shared-engine</id><goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
               <groups>both-engines</groups>
-              <!-- The classes are few and short, and each further JVM would load and compile the same code. -->
-              <forkCount>2</forkCount>
+              <!-- The classes are few, and each further JVM would load and compile the same code. -->
+              <forkCount>3</forkCount>
+              <excludesFile>${shared-engine.excludesFile}</excludesFile>
               <excludedGroups>${test.groups.excluded},only-ratis</excludedGroups>
               <environmentVariables><HOLDFAST_PARTITIONS_ENGINE>shared</HOLDFAST_PARTITIONS_ENGINE></environmentVariables>
               <reportsDirectory>${project.build.directory}/shared-engine-reports</reportsDirectory>

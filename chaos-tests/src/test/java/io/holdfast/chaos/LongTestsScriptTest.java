@@ -76,30 +76,15 @@ class LongTestsScriptTest extends ScriptFolder {
     }
 
     @Test
-    void shouldGiveTheSharedEngineOnlyToItsStep() throws Exception {
+    void shouldNotGiveTheEngineOfTheCallerToAStep() throws Exception {
         Files.createDirectories(root.resolve("target/surefire-reports"));
         stub("mvnw", """
                 echo "engine=${HOLDFAST_PARTITIONS_ENGINE:-}" >> engines
                 echo '<testcase/>' > target/surefire-reports/TEST-A.xml""");
 
-        run(0, "shared-engine long-forms");
+        shell(0, "HOLDFAST_PARTITIONS_ENGINE=shared " + SCRIPT + " run long-forms");
 
-        assertThat(root.resolve("engines")).hasContent("engine=shared\nengine=");
-    }
-
-    @Test
-    void shouldPassTheSharedEngineOnlyIfEachOfItsClassesRan() throws Exception {
-        Files.createDirectories(root.resolve("chaos-tests/target/failsafe-reports"));
-        Files.writeString(root.resolve("FirstIT.java"), "@Tag(\"both-engines-slow\")");
-        Files.writeString(root.resolve("SecondIT.java"), "@Tag(\"both-engines-slow\")");
-        stub("mvnw", """
-                echo '<testcase/>' > chaos-tests/target/failsafe-reports/TEST-io.FirstIT.xml
-                test ! -e mended || echo '<testcase/>' > chaos-tests/target/failsafe-reports/TEST-io.SecondIT.xml""");
-
-        assertThat(run(1, "shared-engine")).contains("shared-engine FAILED");
-        Files.createFile(root.resolve("mended"));
-
-        assertThat(run(0, "shared-engine")).contains("shared-engine passed");
+        assertThat(root.resolve("engines")).hasContent("engine=");
     }
 
     @Test
