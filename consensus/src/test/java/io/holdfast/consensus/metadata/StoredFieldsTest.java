@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 class StoredFieldsTest {
     /** The highest level in {@code stored-fields.txt}. */
-    private static final int RELEASED = 3;
+    private static final int RELEASED = 4;
 
     /** The level that each stored field or value names, by "type number:kind"; 0 if it names none. */
     private static final Map<String, Integer> stored = new TreeMap<>();
@@ -100,7 +100,10 @@ class StoredFieldsTest {
         added.values().removeIf(level -> level > RELEASED && level <= FeatureLevel.KNOWN);
 
         assertThat(added.keySet())
-                .as("new stored fields without the option (holdfast.v1.feature_level) = %d", RELEASED + 1)
+                .as(
+                        "level %d is released, so a new stored field needs level %2$d: give it the option"
+                                + " (holdfast.v1.feature_level) = %2$d, and set FeatureLevel.KNOWN to %2$d",
+                        RELEASED, RELEASED + 1)
                 .isEmpty();
     }
 
