@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -129,26 +130,30 @@ class FixtureWriterTest {
         }
     }
 
-    /** Several features in one node. Only the jars of a release write this one: the others can be from any commit of their level. */
+    /** Several features in one node. Only the jars of the latest release write this one: the others can be from any commit of their level. */
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void writeReleased(String engine) throws Exception {
         LocalCluster cluster = LocalCluster.createOnFreePorts(
-                folder.resolve("released"), 1, List.of("partitions:", "  engine: " + engine));
+                folder.resolve("released"),
+                1,
+                List.of("partitions.engine: " + engine, "partitions.hibernate-after: 0s"));
         cluster.setClassPath(classPath);
         LocalNode node = cluster.node(1);
-        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092"));
+        node.setLauncher(List.of(), releasedVariables("2s"));
         try {
             cluster.start(PATIENCE);
             try (HoldfastClient client = HoldfastClient.connect(node.address())) {
                 int level = client.cluster().describe().featureLevel();
-                if (level < 3) {
-                    return;
-                }
+                StoredLevel4 level4 = new StoredLevel4(client, node.host());
                 StoredRelease release = new StoredRelease(new StoredState(level, client, node.host() + ":9092"));
                 release.writeFirst();
+                level4.writeFirst();
+                Thread.sleep(10_000); // the shared engine writes checkpoints at their interval, but not at a stop
                 node.stop(PATIENCE);
+                node.setLauncher(List.of(), releasedVariables("1h"));
                 cluster.start(PATIENCE);
+                level4.writeSecond();
                 release.writeSecond();
                 Path fixtures = Path.of("src/test/resources/level-" + level);
                 if (engine.equals("ratis")) {
@@ -160,6 +165,13 @@ class FixtureWriterTest {
         } finally {
             cluster.kill();
         }
+    }
+
+    private static Map<String, String> releasedVariables(String checkpointInterval) {
+        Map<String, String> variables = new HashMap<>(StoredLevel4.PORTS);
+        variables.put("HOLDFAST_LISTEN_KAFKA_PORT", "9092");
+        variables.put("HOLDFAST_RAFT_CHECKPOINT_INTERVAL", checkpointInterval);
+        return variables;
     }
 
     @Test
@@ -314,11 +326,11 @@ class FixtureWriterTest {
                 int level = client.cluster().describe().featureLevel();
                 if (level >= 4) {
                     new StoredPrepared(client, "checkpoint").write();
-                    new StoredLocks(node.host(), "checkpoint").write();
+                    new StoredLocks(node.host(), "checkpoint", 0).write();
                     node.stop(PATIENCE);
                     cluster.start(PATIENCE);
                     new StoredPrepared(client, "log").write();
-                    new StoredLocks(node.host(), "log").write();
+                    new StoredLocks(node.host(), "log", 0).write();
                     keepWithBackup(node, level, "prepared");
                 }
             }
@@ -428,6 +440,38 @@ class FixtureWriterTest {
         writeTopics("drains", (client, prefix) -> new StoredRelayDrains(client, prefix).write());
     }
 
+    /** The same after a restore of their backup: in a checkpoint on Ratis, and in the log on the shared engine. An earlier drain has ended. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void writeRestoredRelayDrains(String engine) throws Exception {
+        LocalCluster cluster =
+                LocalCluster.createOnFreePorts(folder.resolve("restored"), 1, List.of("partitions.engine: " + engine));
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                if (level >= 4) {
+                    StoredRelayDrains ended = new StoredRelayDrains(client, "ended");
+                    ended.write();
+                    ended.assertEachArrivesOnce();
+                    ended.assertNothingElseArrives();
+                    runBackup("restore", FixturesTest.unzip(folder, 4, "drains-backup"), node);
+                    if (engine.equals("ratis")) {
+                        node.stop(PATIENCE);
+                    }
+                    node.kill();
+                    zip(
+                            node.dataDirectory(),
+                            Path.of("src/test/resources/level-" + level, engine + "-restored-drains.zip"));
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     @Test
     void writeSchemas() throws Exception {
         writeTopics("schemas", (client, name) -> new StoredSchemas(client).write(name));
@@ -512,6 +556,11 @@ class FixtureWriterTest {
 
     private Path backUp(LocalNode node) throws IOException, InterruptedException {
         Path backup = folder.resolve("backup");
+        runBackup("create", backup, node);
+        return backup;
+    }
+
+    private void runBackup(String action, Path backup, LocalNode node) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process command = new ProcessBuilder(
                         java,
@@ -519,7 +568,7 @@ class FixtureWriterTest {
                         classPath,
                         Main.class.getName(),
                         "backup",
-                        "create",
+                        action,
                         backup.toString(),
                         "-a",
                         node.address())
@@ -529,7 +578,6 @@ class FixtureWriterTest {
         if (command.waitFor() != 0) {
             throw new IOException(Files.readString(folder.resolve("backup.log")));
         }
-        return backup;
     }
 
     /** Leaves out native libraries, and the text logs of RocksDB, which describe the machine. */

@@ -228,8 +228,8 @@ class FixturesTest {
     void shouldOpenWhatAMirrorHasCopiedBesidesRecords() throws Exception {
         try (Node node = OneNode.start(unzip(4, "ratis-copies"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            new StoredCopies(client, host).assertKept("checkpoint");
-            new StoredCopies(client, host).assertKept("log");
+            new StoredCopies(client, host).assertKept("checkpoint", 2);
+            new StoredCopies(client, host).assertKept("log", 2);
         }
     }
 
@@ -258,7 +258,7 @@ class FixturesTest {
                         unzip(4, "ratis-prepared"), host, StoredLocks.SETTING, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             for (String topic : topics) {
-                new StoredLocks(host, topic).assertKept();
+                new StoredLocks(host, topic, 0).assertKept();
             }
             for (String topic : topics) {
                 new StoredPrepared(client, topic).assertDecisionsKept();
@@ -559,12 +559,25 @@ class FixturesTest {
             if (isFromBackup) {
                 CommandRun.output("backup", "restore", unzip(4, "drains-backup").toString(), "-a", node.address());
             }
-            List<StoredRelayDrains> both =
-                    List.of(new StoredRelayDrains(client, "checkpoint"), new StoredRelayDrains(client, "log"));
-
-            both.forEach(StoredRelayDrains::assertEachArrivesOnce);
-            both.forEach(StoredRelayDrains::assertNothingElseArrives);
+            assertDrained(client);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldDrainRestoredTopicsThroughRestoredBindings(String engine) throws Exception {
+        try (Node node = OneNode.start(unzip(4, engine + "-restored-drains"), host, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            assertDrained(client);
+        }
+    }
+
+    private static void assertDrained(HoldfastClient client) {
+        List<StoredRelayDrains> both =
+                List.of(new StoredRelayDrains(client, "checkpoint"), new StoredRelayDrains(client, "log"));
+
+        both.forEach(StoredRelayDrains::assertEachArrivesOnce);
+        both.forEach(StoredRelayDrains::assertNothingElseArrives);
     }
 
     @Test
@@ -628,6 +641,47 @@ class FixturesTest {
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
             new StoredRelease(new StoredState(3, client, host + ":9092")).assertKept(age());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldOpenWhatTheReleaseOfLevel4HasWritten(String engine) throws Exception {
+        Path data = unzip(4, engine + "-released");
+        assertThat(StoredLargeEntries.isInJournal(engine.equals("ratis") ? data.resolve("raft") : data, "between"))
+                .isTrue();
+
+        try (Node node = startForLevel4(data, engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredLevel4 level4 = new StoredLevel4(client, host);
+            level4.assertLocksDecisionsAndCopies();
+            level4.assertKept(age());
+            StoredState state = new StoredState(4, client, host + ":9092");
+            new StoredRelease(state).assertKept(age());
+            state.assertLeasesAndUsers();
+        }
+    }
+
+    @Test
+    void shouldRestoreWhatTheReleaseOfLevel4HasWritten() throws Exception {
+        Path backup = unzip(4, "released-backup");
+
+        try (Node node = startForLevel4(folder.resolve("data"), "shared");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+            new StoredLevel4(client, host).assertKept(age());
+            new StoredRelease(new StoredState(4, client, host + ":9092")).assertKept(age());
+        }
+    }
+
+    private Node startForLevel4(Path data, String engine) throws IOException, InterruptedException {
+        return OneNode.start(
+                data,
+                host,
+                KAFKA,
+                MqttWire.SETTING,
+                StoredLocks.SETTING,
+                "partitions.engine=" + engine,
+                "producers.named-idle-expiry=4000d");
     }
 
     @Test

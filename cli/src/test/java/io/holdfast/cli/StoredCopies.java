@@ -49,7 +49,8 @@ record StoredCopies(HoldfastClient client, String host) {
                 ProducerRecord.of("t", null, value.getBytes(UTF_8)));
     }
 
-    void assertKept(String name) throws IOException {
+    /** @param sessions their number in the whole fixture */
+    void assertKept(String name, int sessions) throws IOException {
         ScheduledPage page = client.schedules().list(name + "-following", "", 10);
         assertThat(page.totalRecords()).isEqualTo(2);
         assertThat(page.records())
@@ -61,7 +62,7 @@ record StoredCopies(HoldfastClient client, String host) {
         }
         assertThat(client.retained().list(name, "", 0).messages()).hasSize(1);
         assertThat(client.backups().exportSessions("").items())
-                .hasSize(2)
+                .hasSize(sessions)
                 .allSatisfy(session -> assertThat(io.holdfast.v1.ExportedSession.parseFrom(session)
                                 .getCopied())
                         .isTrue());

@@ -15,7 +15,7 @@ import org.apache.pulsar.common.api.proto.CommandSubscribe;
 
 /** From level 4 on: a queue group whose partitions a client of Pulsar has included and excluded. */
 record StoredExclusions(HoldfastClient client, String topic) {
-    private static final int PORT = 6650;
+    static final int PORT = 6650;
     static final String SETTING = "listen.pulsar-port: " + PORT;
 
     void write() {

@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
@@ -32,6 +33,10 @@ final class StoredLargeEntries {
                         .join();
             }
         }
+    }
+
+    static void assertKept(HoldfastClient client) {
+        assertThat(StoredState.values(client, TOPIC)).isEqualTo(VALUES);
     }
 
     /** Whether a file of the journal in this data directory, or in its folder {@code raft}, has the text. The node must not run. */

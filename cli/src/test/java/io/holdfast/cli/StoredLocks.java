@@ -10,8 +10,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 
-/** From level 4 on: a group of RocketMQ that has locked the first queue of a topic, and one that has freed it again. */
-record StoredLocks(String host, String topic) {
+/** From level 4 on: a group of RocketMQ that has locked a queue of a topic, and one that has freed it again. */
+record StoredLocks(String host, String topic, int queue) {
     static final int PORT = 9876;
     static final String SETTING = "listen.rocketmq-port=" + PORT;
 
@@ -36,7 +36,7 @@ record StoredLocks(String host, String topic) {
                 .createObjectNode()
                 .put("consumerGroup", topic + "-" + group)
                 .put("clientId", client);
-        request.putArray("mqSet").addObject().put("topic", topic).put("queueId", 0);
+        request.putArray("mqSet").addObject().put("topic", topic).put("queueId", queue);
         String header = "{\"code\":" + code + ",\"opaque\":1,\"flag\":0}";
         String frame = header + request;
         try (Socket socket = new Socket(host, PORT)) {

@@ -38,6 +38,10 @@ record StoredNumbers(HoldfastClient client, String topic) {
         assertThat(client.topics().lastOffset(partition())).hasValue(1);
     }
 
+    void assertLastNumberKept() {
+        assertThat(open().lastNumber()).isEqualTo(70);
+    }
+
     void assertContinues() {
         NumberedProducer old = open();
         NumberedProducer next = open();

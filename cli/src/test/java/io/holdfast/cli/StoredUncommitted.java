@@ -11,12 +11,27 @@ import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
+import io.holdfast.record.RecordHeader;
 import java.time.Duration;
 import java.util.List;
 
 /** A stream with message ids, in which an open transaction is to replace a committed record. For the fixtures from level 4 on. */
 record StoredUncommitted(HoldfastClient client) {
     void write(String topic) {
+        write(topic, StreamConfig.builder().subjectRecordsMax(1), record(topic, "open"));
+    }
+
+    /** The open transaction replaces the record by a rollup. */
+    void writeRollup(String topic) {
+        List<RecordHeader> rollup = List.of(new RecordHeader("holdfast-rollup", "subject".getBytes(UTF_8)));
+        write(
+                topic,
+                StreamConfig.builder().subjectRecordsMax(1).allowRollup(true),
+                new ProducerRecord(topic, null, null, new byte[1], rollup, System.currentTimeMillis())
+                        .withSubject(topic + ".a"));
+    }
+
+    private void write(String topic, StreamConfig.Builder stream, ProducerRecord open) {
         client.topics()
                 .create(
                         topic,
@@ -24,16 +39,14 @@ record StoredUncommitted(HoldfastClient client) {
                                 .partitions(1)
                                 .dedupWindow(Duration.ofDays(1))
                                 .subjects(List.of(topic + ".>"))
-                                .stream(StreamConfig.builder()
-                                        .subjectRecordsMax(1)
-                                        .build())
+                                .stream(stream.build())
                                 .build());
         Producer producer = client.newTransactionalProducer(
                 new TransactionSettings(topic, Duration.ofMinutes(15)), ProducerSettings.DEFAULT);
         Transaction first = producer.beginTransaction();
         first.send(record(topic, "committed"));
         first.commit();
-        producer.beginTransaction().send(record(topic, "open")).join();
+        producer.beginTransaction().send(open).join();
     }
 
     void assertKept(String topic) {
