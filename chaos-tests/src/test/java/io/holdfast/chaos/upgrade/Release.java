@@ -17,12 +17,16 @@ import java.util.List;
  *
  * @param level the highest feature level that the version supports
  */
-record Release(int level, Path jars) {
+public record Release(int level, Path jars) {
     /** The commit of each released feature level, from level 1 on. */
-    private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd", "7f572315");
+    private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd", "7f572315", "8896dc70");
 
     static int latestLevel() {
         return COMMITS.size();
+    }
+
+    public static String latestCommit() {
+        return COMMITS.get(latestLevel() - 1);
     }
 
     static Release build(int level) throws IOException, InterruptedException {

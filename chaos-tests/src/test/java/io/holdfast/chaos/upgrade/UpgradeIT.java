@@ -108,7 +108,16 @@ class UpgradeIT {
                 release.classPath(),
                 0);
         cluster = environment.cluster();
-        cluster.nodes().forEach(node -> node.setLauncher(List.of(), ports(node.id(), isLong && release.level() >= 2)));
+        boolean hasAllProtocols = isLong && release.level() >= 2;
+        // From level 4 on, one node starts without the journal of Ratis, so that there always are logs to move.
+        List<LocalNode> withoutJournal = release.level() < 4 ? cluster.nodes() : List.of(cluster.node(3));
+        for (LocalNode node : cluster.nodes()) {
+            Map<String, String> variables = ports(node.id(), hasAllProtocols);
+            if (release.level() >= 4 && withoutJournal.contains(node)) {
+                variables.put("HOLDFAST_RAFT_JOURNAL", "false");
+            }
+            node.setLauncher(List.of(), variables);
+        }
         String addresses = String.join(",", cluster.addresses());
         try {
             cluster.start(PATIENCE);
@@ -126,7 +135,8 @@ class UpgradeIT {
                 }
                 upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(cluster.node(1)));
                 if (engine.equals("ratis")) {
-                    moveLogsToTheJournal();
+                    withoutJournal.forEach(node -> node.setLauncher(List.of(), ports(node.id(), hasAllProtocols)));
+                    moveLogsToTheJournal(withoutJournal);
                 }
                 protocols.finishAndCheck();
                 assertOnEachNode("numbers", load.finish());
@@ -180,13 +190,13 @@ class UpgradeIT {
         awaitLoad();
     }
 
-    /** Partitions that stay active move when their node restarts. Node 1 is killed in the middle of that. */
-    private void moveLogsToTheJournal() throws Exception {
-        for (LocalNode node : cluster.nodes()) {
+    /** Partitions that stay active move when their node restarts. The first node is killed in the middle of that. */
+    private void moveLogsToTheJournal(List<LocalNode> nodes) throws Exception {
+        for (LocalNode node : nodes) {
             awaitLevel(node);
             assertThat(raftFiles(node, "log_")).isNotEmpty();
             node.kill(); // so that the logs have entries after their checkpoints
-            if (node.id() == 1) {
+            if (node.equals(nodes.get(0))) {
                 int moved = raftFiles(node, "needs-journal").size();
                 node.start();
                 RunningCluster.await(
