@@ -21,8 +21,6 @@ import java.util.concurrent.FutureTask;
  */
 final class ClientScenarios {
     static final String PASSED = "passed";
-    static final String PYTHON = "/usr/bin/python3";
-    static final String GO_DRIVER = "go-driver";
 
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -76,9 +74,7 @@ final class ClientScenarios {
     private void run(Path folder, boolean isLong) throws Exception {
         admin.topics().create(AllClients.TOPIC, partitions, NODES);
         clients.start("java", List.of());
-        clients.start("python", List.of(PYTHON, "-B", "../client/python/tests/driver.py"));
-        clients.start("node", List.of("node", "../client/node/test/driver.mjs"));
-        clients.start("go", List.of(folder.resolve(GO_DRIVER).toString()));
+        Packages.ofCheckout(folder).start(clients);
         step("start", () -> {});
 
         if (isLong) {

@@ -1,7 +1,6 @@
 package io.holdfast.chaos.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.build.Seeds;
 import io.holdfast.chaos.NodeArchive;
@@ -41,24 +40,8 @@ class ClientScenariosIT {
     }
 
     private void run(boolean isLong) throws Exception {
-        assumeTrue(
-                succeeds("sh", "-c", ClientScenarios.PYTHON + " -c 'import grpc, google.protobuf'"),
-                "needs python3-grpcio and python3-protobuf");
-        assumeTrue(Files.exists(Path.of("../client/node/dist")), "needs npm ci --prefix client/node");
-        assumeTrue(
-                Files.exists(Path.of("../client/go/holdfastv1"))
-                        && Files.exists(Path.of("/usr/share/gocode/src/google.golang.org/grpc")),
-                "needs Go's stubs and libraries: see docs/guide/go.md");
-        String driver = folder.resolve(ClientScenarios.GO_DRIVER).toString();
-        assertThat(succeeds(
-                        "../client/go/debian-go.sh",
-                        "build",
-                        "-ldflags=-w",
-                        "-o",
-                        driver,
-                        "holdfast.invalid/client/internal/driver"))
-                .as(Files.readString(folder.resolve("output")))
-                .isTrue();
+        Packages.assumePrograms(folder);
+        Packages.ofCheckout(folder).buildGoDriver();
         List<String> jvm = new ArrayList<>(NodeArchive.SHORT_RUN);
         jvm.addAll(NodeArchive.options());
         List<String> command = new ArrayList<>(jvm);
@@ -73,14 +56,5 @@ class ClientScenariosIT {
         assertThat(Files.readString(folder.resolve("result")))
                 .as("seed %d; the history and the logs are in %s", SEED, folder)
                 .isEqualTo(ClientScenarios.PASSED);
-    }
-
-    private boolean succeeds(String... command) throws Exception {
-        return new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("output").toFile())
-                        .start()
-                        .waitFor()
-                == 0;
     }
 }
