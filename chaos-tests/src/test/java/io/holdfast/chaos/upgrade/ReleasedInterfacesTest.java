@@ -38,11 +38,11 @@ class ReleasedInterfacesTest {
         assertKept(released("routes.txt"), Interfaces.routes());
     }
 
-    private static List<String> released(String list) throws IOException {
+    static List<String> released(String list) throws IOException {
         return Resources.readLines(Resources.getResource("released/" + list), UTF_8);
     }
 
-    private static void assertKept(List<String> released, Set<String> now) {
+    static void assertKept(List<String> released, Set<String> now) {
         assertThat(released).isNotEmpty();
         assertThat(released.stream().filter(line -> !now.contains(line)))
                 .as("released, and now removed or changed: keep them, and add what is new beside them")
