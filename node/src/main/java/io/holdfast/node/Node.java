@@ -42,6 +42,8 @@ public final class Node implements Closeable {
     private volatile String notReady = "the node is starting";
     /** Transfers the leaderships of this node; does nothing before the node can lead. */
     private volatile Runnable drain = () -> {};
+    /** Disconnects the node, and then runs its argument. */
+    private volatile Consumer<Runnable> disconnect = Runnable::run;
 
     private Node(NodeConfig config, Consumer<String> onFatal) {
         this.config = config;
@@ -72,6 +74,10 @@ public final class Node implements Closeable {
 
     private void startParts(String version) throws IOException, InterruptedException {
         NodeFoundation base = new NodeFoundation(config, version, steps, () -> notReady);
+        disconnect = then -> base.server.sockets().cut(() -> {
+            base.channels.cut();
+            then.run();
+        });
 
         notReady = "waiting for the other nodes of cluster.initial-nodes";
         ClusterFormation search = new ClusterFormation(
@@ -208,6 +214,24 @@ public final class Node implements Closeable {
     /** 0 if the node does not serve this protocol. */
     public int gatewayPort(String gateway) {
         return config.gatewayPort(gateway);
+    }
+
+    /**
+     * For tests: ends the node as clients and other nodes see the end of a killed process. The node transfers no leadership, and says no
+     * goodbye. Its parts still write to the data directory while they stop. To get the files of a killed process, copy the directory in
+     * {@code whenSilent}, and put the copy in its place afterwards.
+     *
+     * @param whenSilent runs when nothing can reach a client or another node any more, and before any part stops. Only the requests of
+     *     queue groups that push can still leave the node
+     */
+    public void halt(Runnable whenSilent) {
+        drain = () -> {};
+        try {
+            disconnect.accept(whenSilent);
+        } finally {
+            steps.stopAll();
+        }
+        LOG.info("node {} has halted", config.nodeId());
     }
 
     @Override

@@ -118,6 +118,7 @@ final class NodeFoundation {
                 tls == null ? null : tls.forGateways(),
                 server.userConnections(),
                 server.registry(),
+                server.sockets(),
                 inbound,
                 responses);
         http = config.httpPort() == 0

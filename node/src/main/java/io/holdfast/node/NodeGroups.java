@@ -101,6 +101,7 @@ final class NodeGroups {
                         () -> config.usesRaftJournal() && base.format.supports(FeatureLevel.FOURTH),
                         events::onJournalFailure));
         steps.started("raft", raft);
+        raft.onSocket(base.server.sockets()::add);
         raft.refuse(base.identity::isRemoved);
         // Before the metadata group, whose elections would fill the log if a damaged journal ends the start.
         sharedEngine =

@@ -69,6 +69,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                 base.memory,
                 Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
                 (channel, address, port) -> {
+                    base.server.sockets().add(channel);
                     if (tls != null) {
                         tls.onOpened(channel, InetSocketAddress.createUnresolved(address, port));
                     }

@@ -5,6 +5,7 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.server.BoundedServerChannel;
+import io.holdfast.node.server.NodeSockets;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -47,6 +48,7 @@ public final class GatewayPort implements Closeable {
             Setting setting,
             @Nullable SslContext tls,
             ConnectionMemory memory,
+            NodeSockets sockets,
             Consumer<Channel> handlers)
             throws IOException {
         loops = new MultiThreadIoEventLoopGroup(
@@ -58,7 +60,7 @@ public final class GatewayPort implements Closeable {
         try {
             listening = new ServerBootstrap()
                     .group(loops)
-                    .channelFactory(() -> new BoundedServerChannel(counted, connection -> {}))
+                    .channelFactory(() -> sockets.add(new BoundedServerChannel(counted, connection -> {})))
                     .option(ChannelOption.SO_REUSEADDR, true)
                     .childOption(ChannelOption.TCP_NODELAY, true)
                     .childOption(ChannelOption.SO_KEEPALIVE, true)

@@ -6,6 +6,7 @@ import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UserConnections;
 import io.holdfast.node.response.ResponseBudget;
+import io.holdfast.node.server.NodeSockets;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -24,6 +25,7 @@ public record GatewayPorts(
         @Nullable SslContext tls,
         UserConnections users,
         ConnectionRegistry registry,
+        NodeSockets sockets,
         InboundMemory memory,
         ResponseBudget responses) {
     /**
@@ -43,12 +45,13 @@ public record GatewayPorts(
                 setting,
                 tls,
                 memory.connections(),
+                sockets,
                 channel -> handlers.accept(socket(channel, protocol)));
     }
 
     /** For a port whose connections begin in plain text. They can then start this TLS. */
     GatewayPorts withoutTls() {
-        return new GatewayPorts(config, null, users, registry, memory, responses);
+        return new GatewayPorts(config, null, users, registry, sockets, memory, responses);
     }
 
     /** Call it once for each connection. */

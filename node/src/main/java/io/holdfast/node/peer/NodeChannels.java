@@ -1,5 +1,6 @@
 package io.holdfast.node.peer;
 
+import com.google.common.collect.MapMaker;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -16,7 +17,9 @@ import io.holdfast.node.tls.NodeTls;
 import io.netty.handler.ssl.SslContext;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +39,13 @@ public final class NodeChannels implements Closeable {
 
     private final Supplier<String> clusterId;
     private final Map<Target, ManagedChannel> channels = new ConcurrentHashMap<>();
+    /** Also has the connections that callers own, until the callers drop them. */
+    private final Set<ManagedChannel> built =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
     private final @Nullable NodeTls tls;
     private final @Nullable SslContext context;
+    private volatile boolean isCut;
 
     private record Target(String address, boolean isEncrypted) {}
 
@@ -52,17 +60,18 @@ public final class NodeChannels implements Closeable {
     }
 
     public ManagedChannel to(String address) {
-        return channels.computeIfAbsent(
-                target(address), target -> builder(target).build());
+        return channels.computeIfAbsent(target(address), target -> build(builder(target)));
     }
 
     /** A connection of its own, which the caller must shut down. Its callbacks run on its event loop, and must not block. */
     public ManagedChannel open(String address) {
-        return builder(target(address))
-                .directExecutor()
-                .disableRetry()
-                .flowControlWindow(OWN_WINDOW_BYTES)
-                .build();
+        return build(builder(target(address)).directExecutor().disableRetry().flowControlWindow(OWN_WINDOW_BYTES));
+    }
+
+    private ManagedChannel build(NettyChannelBuilder builder) {
+        ManagedChannel channel = builder.build();
+        built.add(channel); // before the check, so that either this call or the cut sees the other
+        return isCut ? channel.shutdownNow() : channel;
     }
 
     private Target target(String address) {
@@ -90,6 +99,12 @@ public final class NodeChannels implements Closeable {
             String address, long timeoutMs, Function<NodeServiceFutureStub, ListenableFuture<T>> call) {
         return GrpcFutures.detached(() -> call.apply(
                 NodeServiceGrpc.newFutureStub(to(address)).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)));
+    }
+
+    /** Ends all present and future connections, also those of {@link #open}. */
+    public void cut() {
+        isCut = true;
+        built.forEach(ManagedChannel::shutdownNow);
     }
 
     @Override

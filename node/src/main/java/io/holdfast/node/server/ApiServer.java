@@ -45,6 +45,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
     private final FieldCheck fields = new FieldCheck();
     private final ClusterCheck cluster = new ClusterCheck();
     private final UserConnections connections = new UserConnections();
+    private final NodeSockets sockets = new NodeSockets();
     private final ConnectionRegistry registry;
     private final GrpcCalls clientCalls;
     private final GrpcCalls nodeCalls;
@@ -84,6 +85,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     Setting.LISTEN_API_PORT,
                     forClients,
                     config.security().acceptsPlaintext(),
+                    sockets,
                     boss,
                     workers,
                     executor,
@@ -100,6 +102,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     Setting.LISTEN_NODE_PORT,
                     tls == null ? null : tls.forNodes(),
                     config.security().acceptsPlaintext(),
+                    sockets,
                     boss,
                     workers,
                     executor,
@@ -186,6 +189,11 @@ public final class ApiServer implements ApiRegistry, Closeable {
     /** The connections of clients. Other protocols add theirs. */
     public ConnectionRegistry registry() {
         return registry;
+    }
+
+    /** The sockets of both ports. Other protocols and Raft add theirs. */
+    public NodeSockets sockets() {
+        return sockets;
     }
 
     @Override

@@ -52,6 +52,7 @@ final class GrpcPort implements Closeable {
             Setting setting,
             @Nullable SslContext tls,
             boolean acceptsPlaintext,
+            NodeSockets sockets,
             EventLoopGroup boss,
             EventLoopGroup workers,
             Executor executor,
@@ -68,8 +69,8 @@ final class GrpcPort implements Closeable {
                         + MESSAGE_OVERHEAD_BYTES;
         http1 = new OptionalHttp1(negotiator(tls, acceptsPlaintext));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(config.bindHost(), port))
-                .channelFactory(
-                        () -> new BoundedServerChannel(counted, filter == null ? connection -> {} : filter::accepted))
+                .channelFactory(() -> sockets.add(
+                        new BoundedServerChannel(counted, filter == null ? connection -> {} : filter::accepted)))
                 .bossEventLoopGroup(boss)
                 .workerEventLoopGroup(workers)
                 .executor(executor)

@@ -8,6 +8,7 @@ import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.ConnectionMemory;
+import io.holdfast.node.server.NodeSockets;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -48,6 +49,7 @@ class GatewayPortTest {
                 Setting.LISTEN_NATS_PORT,
                 null,
                 ConnectionMemory.unlimited(),
+                new NodeSockets(),
                 channel -> channel.pipeline().addLast(slowReader));
         try (Socket client = new Socket(host, number)) {
             client.getOutputStream().write(1);

@@ -98,6 +98,7 @@ public final class RatisHost implements GroupHost, Closeable {
     private final ReadWriteLock opening = new ReentrantReadWriteLock();
 
     private volatile Predicate<String> removedPeers = name -> false;
+    private volatile Consumer<Channel> onSocket = socket -> {};
 
     /** Creates a host for many groups, whose connections to other nodes are not encrypted and name no cluster. It has its own budget. */
     public RatisHost(Peer self, String bindHost, int bindPort, Path storage, RaftSettings settings) throws IOException {
@@ -161,6 +162,7 @@ public final class RatisHost implements GroupHost, Closeable {
                 id -> accepted.contains(RatisIds.group(id)),
                 name -> removedPeers.test(name),
                 otherProtocols,
+                socket -> onSocket.accept(socket),
                 tls));
         Parameters parameters = TransportType.use(properties, transport);
         for (int i = 0; i < (isForMany ? SERVERS_FOR_MANY : 1); i++) {
@@ -203,6 +205,11 @@ public final class RatisHost implements GroupHost, Closeable {
     /** Refuses the requests of the peers with these names. */
     public void refuse(Predicate<String> removed) {
         removedPeers = removed;
+    }
+
+    /** The listener gets the port before it is bound, and each connection to another node before it is made. Call it before a group opens. */
+    public void onSocket(Consumer<Channel> listener) {
+        onSocket = listener;
     }
 
     /** Accepts connections of other nodes from now on. */

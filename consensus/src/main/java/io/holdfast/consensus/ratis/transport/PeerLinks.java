@@ -66,7 +66,7 @@ final class PeerLinks {
                 to -> new PeerLink(
                         to,
                         settings.clusterId(),
-                        new Bootstrap().group(loops).channel(NioSocketChannel.class),
+                        new Bootstrap().group(loops).channelFactory(() -> settings.announce(new NioSocketChannel())),
                         settings.messageBytesMax(),
                         TimeUnit.MILLISECONDS.toNanos(settings.timeoutMs()),
                         SILENCE_NANOS,

@@ -58,7 +58,7 @@ public final class RaftTransport implements RaftServerRpc {
         try {
             listening = new ServerBootstrap()
                     .group(threads.accept, threads.in)
-                    .channel(NioServerSocketChannel.class)
+                    .channelFactory(() -> settings.announce(new NioServerSocketChannel()))
                     .option(ChannelOption.SO_REUSEADDR, true)
                     .childOption(ChannelOption.TCP_NODELAY, true)
                     .childHandler(new ChannelInitializer<Channel>() {

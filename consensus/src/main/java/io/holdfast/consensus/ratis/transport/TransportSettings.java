@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param openGroups the groups that accept requests from peers
  * @param removedPeers the names of peers whose requests are refused
  * @param otherProtocols what accepts connections that begin with these eight bytes
+ * @param onSocket gets the port before it is bound, and each connection to another node before it is made
  * @param tls null if connections are not encrypted
  */
 public record TransportSettings(
@@ -34,4 +35,11 @@ public record TransportSettings(
         Predicate<RaftGroupId> openGroups,
         Predicate<String> removedPeers,
         Map<Long, Consumer<Channel>> otherProtocols,
-        @Nullable TransportTls tls) {}
+        Consumer<Channel> onSocket,
+        @Nullable TransportTls tls) {
+
+    <C extends Channel> C announce(C socket) {
+        onSocket.accept(socket);
+        return socket;
+    }
+}
