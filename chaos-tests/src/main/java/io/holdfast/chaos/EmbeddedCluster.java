@@ -9,18 +9,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
- * A cluster whose nodes run in the JVM of the test. It starts within a second or two, but its nodes cannot be killed, paused
+ * A cluster whose nodes run in the JVM of the test. It starts within a second or two. Its nodes can be stopped and killed, but not paused
  * or measured apart from the test.
  */
 public final class EmbeddedCluster extends RunningCluster {
     /** With this much free memory, the nodes keep their data there. Tests of the API would wait for the disk for nothing. */
     private static final long MEMORY_BYTES_MIN = 3L << 30;
 
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private final Set<Integer> killed = ConcurrentHashMap.newKeySet();
     private final LocalCluster layout;
     private final List<String> settings;
 
@@ -105,13 +111,58 @@ public final class EmbeddedCluster extends RunningCluster {
         nodes.get(nodeId - 1).close();
     }
 
-    public void start(int nodeId) {
-        nodes.set(nodeId - 1, start(layout.node(nodeId), settings));
+    /**
+     * Kills nodes at the same time, and leaves their files as {@code kill -9} does. Each node first loses its connections, so its files have
+     * all that it has acknowledged. Has no effect on a node that is killed already.
+     */
+    public void kill(int... nodeIds) {
+        atOnce(IntStream.of(nodeIds).boxed().filter(killed::add).toList(), nodeId -> {
+            FolderImage files = new FolderImage(dataDirectory(nodeId));
+            nodes.get(nodeId - 1).halt(files::take);
+            files.restore();
+        });
     }
 
+    /** Kills a node and deletes its data. */
+    public void wipe(int nodeId) {
+        kill(nodeId);
+        LocalCluster.deleteTree(dataDirectory(nodeId));
+    }
+
+    /** Starts a node, and waits until it serves. It may still catch up, or lack a majority. */
+    public void start(int nodeId) {
+        nodes.set(nodeId - 1, start(layout.node(nodeId), settings));
+        killed.remove(nodeId);
+    }
+
+    /** Starts all killed nodes at the same time, and waits until they serve. They may still catch up. */
+    public void startKilled() {
+        atOnce(List.copyOf(killed), this::start);
+    }
+
+    private static void atOnce(List<Integer> nodeIds, IntConsumer action) {
+        CompletableFuture.allOf(nodeIds.stream()
+                        .map(id ->
+                                CompletableFuture.runAsync(() -> action.accept(id), task -> new Thread(task).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    /** Adds a node, and waits until it has joined the cluster. */
+    public void add() throws IOException {
+        nodes.add(start(layout.addOnFreePorts(), settings));
+        awaitReady(nodes.size());
+    }
+
+    /** Waits until a node has caught up. */
+    public void awaitReady(int nodeId) {
+        await("node " + nodeId + " to be ready", PATIENCE, nodes.get(nodeId - 1)::isReady);
+    }
+
+    /** Only a kill counts, not a {@link #stop}. */
     @Override
     boolean isRunning(int nodeId) {
-        return true;
+        return !killed.contains(nodeId);
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class LogChecker {
      * the load got.
      */
     static List<String> check(
-            TestCluster cluster, HoldfastClient client, KeyedLoad load, String topic, int partitions) {
+            RunningCluster cluster, HoldfastClient client, KeyedLoad load, String topic, int partitions) {
         List<Long> ends = client.topics().offsets(topic, Position.latest());
         Map<Integer, BitSet> seen = new TreeMap<>();
         List<String> findings = new ArrayList<>();
@@ -39,11 +39,11 @@ public final class LogChecker {
             for (int node : nodes) {
                 cluster.awaitCaughtUp(client, node, topic, p, ends.get(p), PATIENCE);
             }
-            String first = cluster.node(nodes.get(0)).address();
+            String first = cluster.address(nodes.get(0));
             findings.addAll(check(read(client, first, topic, p, ends.get(p)), load, seen));
             long checksum = checksum(client, first, topic, p, ends.get(p));
             for (int node : nodes.subList(1, nodes.size())) {
-                if (checksum(client, cluster.node(node).address(), topic, p, ends.get(p)) != checksum) {
+                if (checksum(client, cluster.address(node), topic, p, ends.get(p)) != checksum) {
                     findings.add("partition " + p + " is not the same on nodes " + nodes.get(0) + " and " + node);
                 }
             }

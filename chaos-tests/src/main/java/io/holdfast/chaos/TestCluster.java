@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A cluster of processes, for tests that kill, pause or damage nodes. */
+/** A cluster of processes, for tests that pause nodes, limit their heap, or need their log or exit. */
 public final class TestCluster extends RunningCluster {
     public static final int MANAGEMENT_PORT = 15672;
 
