@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of held messages and of consumers when the process of a node is killed. */
-class AmqpFailoverIT extends SharedCluster {
+class AmqpFailoverIT extends CrashingCluster {
     /** Well below the time for which a node that only does not answer keeps its messages. */
     private static final Duration AT_ONCE = Duration.ofSeconds(20);
 
@@ -34,13 +34,8 @@ class AmqpFailoverIT extends SharedCluster {
     }
 
     @AfterEach
-    void restartAll() throws IOException {
+    void closeConnections() throws IOException {
         amqp.close();
-        for (int node = 1; node <= 3; node++) {
-            if (!cluster.node(node).isRunning()) {
-                cluster.restart(node);
-            }
-        }
     }
 
     private Channel channel(int node) throws Exception {
@@ -81,7 +76,7 @@ class AmqpFailoverIT extends SharedCluster {
         BlockingQueue<Delivery> other = consume(channel(after(leader)), queue, false);
 
         long killed = System.nanoTime();
-        cluster.node(leader).kill();
+        cluster.kill(leader);
 
         assertThat(next(other).getEnvelope().isRedeliver()).isTrue();
         return Duration.ofNanos(System.nanoTime() - killed);
@@ -92,10 +87,8 @@ class AmqpFailoverIT extends SharedCluster {
         fill("restarted", Map.of(), "a", "b");
         channel(1).basicGet("restarted", false);
 
-        for (int node = 1; node <= 3; node++) {
-            cluster.node(node).kill();
-        }
-        cluster.startAll();
+        cluster.kill(1, 2, 3);
+        cluster.startKilled();
 
         Channel channel = channel(1);
         await("both to be ready", PATIENCE, () -> ready(channel, "restarted") == 2);
@@ -122,15 +115,15 @@ class AmqpFailoverIT extends SharedCluster {
         Channel standby = channel(after(after(leader)));
         BlockingQueue<Delivery> second = consume(standby, "kept", false);
 
-        cluster.node(leader).kill();
+        cluster.kill(leader);
 
         assertThat(standby.queueDeclarePassive("kept").getConsumerCount()).isEqualTo(2);
         active.basicAck(held.getEnvelope().getDeliveryTag(), false);
         assertThat(next(first).getBody()).asString(UTF_8).isEqualTo("b");
         assertThat(second).isEmpty();
 
-        cluster.restart(leader);
-        cluster.node(after(leader)).kill();
+        cluster.start(leader);
+        cluster.kill(after(leader));
 
         assertThat(next(second).getBody()).asString(UTF_8).isEqualTo("b");
     }

@@ -52,7 +52,7 @@ class BackupIT {
     private static final int RECORDS = 3_000;
     private static final int TRIMMED = 100;
     private static EmbeddedCluster from;
-    private static TestCluster to;
+    private static EmbeddedCluster to;
 
     @TempDir
     private Path temporary;
@@ -60,7 +60,7 @@ class BackupIT {
     @BeforeAll
     static void start() throws Exception {
         from = EmbeddedCluster.start(1, List.of());
-        to = TestCluster.start(1, List.of());
+        to = EmbeddedCluster.start(1, List.of());
     }
 
     @AfterAll
@@ -359,11 +359,7 @@ class BackupIT {
 
     private static void shouldGoOnAfterAKill(Path folder) throws Exception {
         CompletableFuture<Integer> restoring = CompletableFuture.supplyAsync(() -> io.holdfast.cli.Main.execute(
-                "backup",
-                "restore",
-                folder.toString(),
-                "--topic=" + EVENTS + "=copy",
-                "--address=" + to.node(1).address()));
+                "backup", "restore", folder.toString(), "--topic=" + EVENTS + "=copy", "--address=" + to.address(1)));
         try (HoldfastClient client = to.connect()) {
             Position latest = Position.latest();
             while (!restoring.isDone()
@@ -372,9 +368,9 @@ class BackupIT {
                                     .anyMatch(end -> end > 0))) {
                 Thread.sleep(1);
             }
-            to.node(1).kill();
-            to.node(1).start();
-            to.node(1).awaitReady(TestCluster.PATIENCE);
+            to.kill(1);
+            to.start(1);
+            to.awaitReady(1);
             restoring.join();
             backup(0, "restore", folder, to, "--topic", EVENTS + "=copy", "--resume");
             assertThat(all(client, "copy"))

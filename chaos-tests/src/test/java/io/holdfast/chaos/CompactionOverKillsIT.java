@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that die while topics are compacted, and return when the records that they lack are gone. */
-class CompactionOverKillsIT extends SharedCluster {
+class CompactionOverKillsIT extends CrashingCluster {
     private static final Duration PATIENCE = TestCluster.PATIENCE;
     private static final int ROUND = 800;
 
@@ -40,12 +40,12 @@ class CompactionOverKillsIT extends SharedCluster {
         CompactedRecords records = new CompactedRecords(cluster, client, "last", Compaction.builder());
 
         records.produce(ROUND, random, true);
-        cluster.node(cluster.leaderOf(client, "last", 0)).kill();
+        cluster.kill(cluster.leaderOf(client, "last", 0));
         records.produce(ROUND, random, true);
-        cluster.startAll();
+        cluster.startKilled();
         records.awaitEverywhere(true);
         cluster.wipe(3);
-        cluster.restart(3);
+        cluster.start(3);
         records.produce(ROUND, random, true);
 
         records.awaitEverywhere(true);
@@ -57,10 +57,8 @@ class CompactionOverKillsIT extends SharedCluster {
                     () -> bytesOnDisk(one, "last") < 3 * ROUND * 300 / 8);
         }
         // What is on disk is what a node begins with.
-        for (int node = 1; node <= 3; node++) {
-            cluster.node(node).kill();
-        }
-        cluster.startAll();
+        cluster.kill(1, 2, 3);
+        cluster.startKilled();
         records.awaitEverywhere(true);
     }
 
@@ -70,7 +68,7 @@ class CompactionOverKillsIT extends SharedCluster {
         CompactedRecords records = new CompactedRecords(cluster, client, "away", Compaction.builder());
         Random random = new Random(7);
         records.produce(300, random, false);
-        cluster.node(2).kill();
+        cluster.kill(2);
         records.produce(ROUND, random, false);
         TestCluster.await(
                 "compaction without it", PATIENCE, () -> records.read(1).equals(records.expected(true)));
@@ -79,7 +77,7 @@ class CompactionOverKillsIT extends SharedCluster {
                 PATIENCE,
                 () -> bytesOnDisk(1, "away") < 100_000 && bytesOnDisk(3, "away") < 100_000);
 
-        cluster.restart(2);
+        cluster.start(2);
 
         records.awaitEverywhere(true);
         records.produce(100, random, false);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A browser that follows a topic while the node that serves it stops and starts. */
-class ConsoleFollowIT extends SharedCluster {
+class ConsoleFollowIT extends CrashingCluster {
     private static final String TOPIC = "tail";
     private static final int STEP = 60;
 
@@ -37,9 +37,9 @@ class ConsoleFollowIT extends SharedCluster {
             browser.click("Resume");
             browser.see("· " + 2 * STEP + " records");
 
-            cluster.node(1).kill();
+            cluster.kill(1);
             produce(producer, 2);
-            cluster.startAll();
+            cluster.startKilled();
             produce(producer, 3);
             browser.see("· " + 4 * STEP + " records");
 

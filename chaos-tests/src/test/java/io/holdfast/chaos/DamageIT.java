@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Bad bytes on one disk: found by a reader or by scrubbing, replaced from the other replicas, nothing lost. */
-class DamageIT extends SharedCluster {
+class DamageIT extends CrashingCluster {
     private static final String TOPIC = "damage";
     private static final Duration PATIENCE = TestCluster.PATIENCE;
     private static final int RECORDS = 600;
@@ -42,28 +42,28 @@ class DamageIT extends SharedCluster {
         produce(1);
         List<Long> ends = client.topics().offsets(TOPIC, Position.latest());
         int leader = cluster.leaderOf(client, TOPIC, 0);
-        long whole = LogChecker.checksum(client, cluster.node(leader).address(), TOPIC, 0, ends.get(0));
+        long whole = LogChecker.checksum(client, cluster.address(leader), TOPIC, 0, ends.get(0));
         int follower = leader % 3 + 1;
 
         flipAByte(follower, 0);
         TestCluster.await("scrubbing to find it", PATIENCE, () -> {
-            client.cluster().startScrub(cluster.node(follower).address());
-            return client.cluster().scrubStatus(cluster.node(follower).address()).damaged().stream()
+            client.cluster().startScrub(cluster.address(follower));
+            return client.cluster().scrubStatus(cluster.address(follower)).damaged().stream()
                     .anyMatch(found -> found.partition().partition() == 0);
         });
         awaitReplaced(follower, 0, ends.get(0), 1);
-        assertThat(LogChecker.checksum(client, cluster.node(follower).address(), TOPIC, 0, ends.get(0)))
+        assertThat(LogChecker.checksum(client, cluster.address(follower), TOPIC, 0, ends.get(0)))
                 .isEqualTo(whole);
 
         // The leader's, and a reader comes upon it.
         int leads = cluster.leaderOf(client, TOPIC, 1);
         flipAByte(leads, 1);
-        long whole1 = LogChecker.checksum(client, cluster.node(leads % 3 + 1).address(), TOPIC, 1, ends.get(1));
-        assertThat(LogChecker.checksum(client, cluster.node(leads).address(), TOPIC, 1, ends.get(1)))
+        long whole1 = LogChecker.checksum(client, cluster.address(leads % 3 + 1), TOPIC, 1, ends.get(1));
+        assertThat(LogChecker.checksum(client, cluster.address(leads), TOPIC, 1, ends.get(1)))
                 .as("what is damaged is read from another replica")
                 .isEqualTo(whole1);
         awaitReplaced(leads, 1, ends.get(1), 2);
-        assertThat(LogChecker.checksum(client, cluster.node(leads).address(), TOPIC, 1, ends.get(1)))
+        assertThat(LogChecker.checksum(client, cluster.address(leads), TOPIC, 1, ends.get(1)))
                 .isEqualTo(whole1);
     }
 
@@ -75,12 +75,12 @@ class DamageIT extends SharedCluster {
         publishLarge(topic, 10);
         int stopped = cluster.leaderOf(client, topic, 0) % 3 + 1;
         cluster.awaitCaughtUp(client, stopped, topic, 0, 10, PATIENCE);
-        cluster.node(stopped).kill();
+        cluster.kill(stopped);
         publishLarge(topic, 80);
         TestCluster.await("the log to be small", PATIENCE, () -> end(topic) - start(topic) <= 21);
         publishLarge(topic, 60); // until after a checkpoint: then the files go
 
-        cluster.restart(stopped);
+        cluster.start(stopped);
         publishLarge(topic, 60);
 
         assertThat(end(topic)).isEqualTo(210);
@@ -130,7 +130,7 @@ class DamageIT extends SharedCluster {
     /** In the middle of the oldest segment. */
     private static void flipAByte(int node, int partition) throws IOException {
         long topicId = client.topics().get(TOPIC).id();
-        Path log = cluster.node(node).dataDirectory().resolve("partitions").resolve(topicId + "-" + partition);
+        Path log = cluster.dataDirectory(node).resolve("partitions").resolve(topicId + "-" + partition);
         Path oldest;
         try (Stream<Path> files = Files.walk(log)) {
             oldest = files.filter(file -> file.toString().endsWith(".batches"))
@@ -155,7 +155,7 @@ class DamageIT extends SharedCluster {
                                 .filter(event -> event.text().contains("is damaged"))
                                 .count()
                         >= times);
-        Path kept = cluster.node(node).dataDirectory().resolve("damaged");
+        Path kept = cluster.dataDirectory(node).resolve("damaged");
         TestCluster.await("its files to be set aside", PATIENCE, () -> Files.isDirectory(kept));
         cluster.awaitCaughtUp(client, node, TOPIC, partition, end, PATIENCE);
         TestCluster.await("a clean bill", PATIENCE, () -> {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Message ids: a record that is sent repeatedly is stored once, after any failure. Logs are small here. */
 @Tag("both-engines-slow")
-class DedupIT extends SharedCluster {
+class DedupIT extends CrashingCluster {
     private static final long SEED = Seeds.first();
 
     @BeforeAll
@@ -185,14 +185,14 @@ class DedupIT extends SharedCluster {
             int target = round * senders * ids / 4;
             TestCluster.await(target + " sent", TestCluster.PATIENCE, () -> done.get() >= target);
             int leader = cluster.leaderOf(client, "stubborn", random.nextInt(3));
-            cluster.node(leader).kill();
+            cluster.kill(leader);
             if (round == 2) { // comes back with nothing, and copies what is known
-                LocalCluster.deleteTree(cluster.node(leader).dataDirectory());
+                LocalCluster.deleteTree(cluster.dataDirectory(leader));
             }
             int more = target + 100;
             TestCluster.await("some more", TestCluster.PATIENCE, () -> done.get() >= more);
-            cluster.restart(leader);
-            cluster.node(leader).awaitReady(TestCluster.PATIENCE); // or the next kill takes the majority
+            cluster.start(leader);
+            cluster.awaitReady(leader); // or the next kill takes the majority
         }
         for (Thread thread : threads) {
             thread.join(TestCluster.PATIENCE.toMillis());

@@ -23,9 +23,9 @@ class DoctorIT {
 
     @Test
     void shouldTellASickClusterFromAHealthyOne() throws Exception {
-        TestCluster cluster = TestCluster.start(3, List.of());
+        EmbeddedCluster cluster = EmbeddedCluster.start(3, List.of());
         try (HoldfastClient client = cluster.connect()) {
-            String address = "--address=" + String.join(",", cluster.processes().addresses());
+            String address = "--address=" + String.join(",", cluster.addresses());
             client.topics().create("orders", 4, 3);
             awaitReport(
                     0,
@@ -49,7 +49,7 @@ class DoctorIT {
                             .contains("queue group orders/billing has 1 records ready, but no members")
                             .doesNotContain("PROBLEM"));
 
-            cluster.node(2).kill();
+            cluster.kill(2);
             awaitReport(
                     1,
                     address,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Moves the partitions of a running cluster to the shared engine and back. */
-class EngineMoveIT extends SharedCluster {
+class EngineMoveIT extends CrashingCluster {
     private static final String TOPIC = "busy";
     private static final int PARTITIONS = 10;
     private static final List<Integer> NODES = List.of(1, 2, 3);
@@ -54,8 +54,8 @@ class EngineMoveIT extends SharedCluster {
             load.awaitProgress(200, PATIENCE);
             client.cluster().forceEngine(Engine.RATIS);
             await("a partition has moved back", PATIENCE, () -> ratisGroups(1) > 1);
-            NODES.forEach(node -> cluster.node(node).kill());
-            cluster.startAll();
+            cluster.kill(1, 2, 3);
+            cluster.startKilled();
             awaitFilesOf(Engine.RATIS);
             load.awaitProgress(200, PATIENCE);
             load.finish();

@@ -7,13 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.client.Engine;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
-import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Members that fail before a change of the engine, and members that are replaced after it. */
-class EngineMoveRepairIT extends SharedCluster {
+class EngineMoveRepairIT extends CrashingCluster {
     private static final String TOPIC = "orders";
 
     private long records;
@@ -27,7 +26,7 @@ class EngineMoveRepairIT extends SharedCluster {
     void shouldWaitForAMemberAndReplaceMembersOnEitherEngine() throws Exception {
         client.topics().create(TOPIC, 1, 3);
         append();
-        cluster.node(3).kill();
+        cluster.kill(3);
 
         client.cluster().forceEngine(Engine.RATIS);
         append();
@@ -35,7 +34,7 @@ class EngineMoveRepairIT extends SharedCluster {
                 "the partition waits",
                 PATIENCE,
                 () -> !client.cluster().engine().waitsFor().isEmpty());
-        cluster.node(3).start();
+        cluster.start(3);
         awaitMoved();
         replace(2);
 
@@ -52,9 +51,9 @@ class EngineMoveRepairIT extends SharedCluster {
         append();
     }
 
-    private void replace(int node) throws IOException {
+    private void replace(int node) {
         cluster.wipe(node);
-        cluster.startAll();
+        cluster.startKilled();
         append();
         cluster.awaitCaughtUp(client, node, TOPIC, List.of(records), PATIENCE);
     }

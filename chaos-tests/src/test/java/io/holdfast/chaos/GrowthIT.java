@@ -159,14 +159,14 @@ class GrowthIT extends HealthyCluster {
 
     @Test
     void shouldKeepTheOrderOfKeysForReadersWhenALeaderDies() throws Exception {
-        try (TestCluster processes = TestCluster.start(NODES, TestCluster.SMALL_LOGS);
-                HoldfastClient itsClient = processes.connect()) {
-            growAndKill(processes, itsClient);
-            processes.passed();
+        try (EmbeddedCluster own = EmbeddedCluster.start(NODES, TestCluster.SMALL_LOGS);
+                HoldfastClient itsClient = own.connect()) {
+            growAndKill(own, itsClient);
+            own.passed();
         }
     }
 
-    private static void growAndKill(TestCluster cluster, HoldfastClient client) throws Exception {
+    private static void growAndKill(EmbeddedCluster cluster, HoldfastClient client) throws Exception {
         client.topics().create("grows", 2, 3);
         Seen live = new Seen();
         int sent;
@@ -180,9 +180,9 @@ class GrowthIT extends HealthyCluster {
                         CompletableFuture<Void> growth =
                                 CompletableFuture.runAsync(() -> grow(client, "grows", partitions));
                         int leader = cluster.leaderOf(client, "grows", 0);
-                        cluster.node(leader).kill();
+                        cluster.kill(leader);
                         growth.join();
-                        cluster.restart(leader);
+                        cluster.start(leader);
                     } else {
                         grow(client, "grows", partitions);
                     }

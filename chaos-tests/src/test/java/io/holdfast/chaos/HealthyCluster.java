@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 
-/** Tests of a class that share a cluster in this JVM and a client, and damage no node. Only the set-up or the last test may stop one. */
+/**
+ * Tests of a class that share a cluster in this JVM and a client, and damage no node. Only the set-up or the last test may stop one,
+ * unless the class extends {@link CrashingCluster}.
+ */
 abstract class HealthyCluster {
     static EmbeddedCluster cluster;
     static HoldfastClient client;

@@ -25,13 +25,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hibernated partitions lose no records, serve no stale reads, and are activated quickly. */
 @OnlyOnRatis
-class HibernationIT extends FreshTopic {
+class HibernationIT extends CrashingCluster {
+    private static final String TOPIC = "fresh";
     private static final long SEED = Seeds.first();
     private static final int PARTITIONS = 4;
     private static final int KILLS = Integer.getInteger("holdfast.kills", 3);
@@ -41,6 +43,13 @@ class HibernationIT extends FreshTopic {
     @BeforeAll
     static void start() throws Exception {
         share(SHORT_NAPS);
+    }
+
+    @AfterEach
+    void deleteTopic() {
+        if (!client.topics().list(TOPIC).isEmpty()) {
+            client.topics().delete(TOPIC);
+        }
     }
 
     @Test
@@ -105,10 +114,10 @@ class HibernationIT extends FreshTopic {
             send(producer, 100);
             for (int round = 1; round <= 2; round++) {
                 awaitHibernation();
-                cluster.node(round).kill(); // hibernated, with all records
+                cluster.kill(round); // hibernated, with all records
                 send(producer, 100);
 
-                cluster.restart(round);
+                cluster.start(round);
 
                 // The replica still counts itself as hibernated. A linearizable read must not rely on that.
                 assertThat(readAll(round)).isEqualTo(100 + 100 * round);
@@ -130,10 +139,10 @@ class HibernationIT extends FreshTopic {
         List<Long> ends = ends();
         awaitHibernation();
         int wiped = cluster.leaderOf(client, TOPIC, 0);
-        cluster.node(wiped).kill();
-        LocalCluster.deleteTree(cluster.node(wiped).dataDirectory());
+        cluster.kill(wiped);
+        LocalCluster.deleteTree(cluster.dataDirectory(wiped));
 
-        cluster.restart(wiped);
+        cluster.start(wiped);
 
         cluster.awaitCaughtUp(client, wiped, TOPIC, ends, PATIENCE);
         awaitHibernation();
@@ -147,11 +156,11 @@ class HibernationIT extends FreshTopic {
             send(producer, 100);
             awaitHibernation();
             int first = cluster.leaderOf(client, TOPIC, 0);
-            cluster.node(first).kill();
-            try (var groups = Files.list(cluster.node(first).dataDirectory().resolve("raft"))) {
+            cluster.kill(first);
+            try (var groups = Files.list(cluster.dataDirectory(first).resolve("raft"))) {
                 groups.filter(group -> cluster.isOfTopic(client, group, TOPIC)).forEach(LocalCluster::deleteTree);
             }
-            cluster.restart(first);
+            cluster.start(first);
             TestCluster.await(
                     "node " + first + " to lead again, in theory",
                     PATIENCE,
@@ -169,13 +178,13 @@ class HibernationIT extends FreshTopic {
     @Tag("slow")
     @Test
     void shouldMakeRoomWhenNoLeaderIsFound() throws Exception {
-        try (TestCluster full = TestCluster.start(3, List.of("partitions:", "  open-max: 2", "  hibernate-after: 1h"));
+        try (EmbeddedCluster full =
+                        EmbeddedCluster.start(3, List.of("partitions:", "  open-max: 2", "  hibernate-after: 1h"));
                 HoldfastClient its = full.connect()) {
             its.topics().create(TOPIC, 2, 3);
             try (Producer producer = its.newProducer()) {
                 send(producer, 50);
-                full.node(2).kill();
-                full.node(3).kill();
+                full.kill(2, 3);
                 TestCluster.await(
                         "one to be closed, which makes room enough",
                         PATIENCE,
@@ -183,7 +192,7 @@ class HibernationIT extends FreshTopic {
                                         .filter(HibernationIT::isHibernated)
                                         .count()
                                 > 0);
-                full.startAll();
+                full.startKilled();
                 send(producer, 50);
             }
             assertThat(its.topics().offsets(TOPIC, Position.latest()).stream()
@@ -233,9 +242,9 @@ class HibernationIT extends FreshTopic {
                 while (nodes.size() > victims) {
                     nodes.remove(random.nextInt(nodes.size()));
                 }
-                nodes.parallelStream().forEach(node -> cluster.node(node).kill());
+                cluster.kill(nodes.stream().mapToInt(node -> node).toArray());
                 Thread.sleep(random.nextInt(1_000));
-                cluster.startAll();
+                cluster.startKilled();
                 load.awaitProgress(3, PATIENCE);
             }
             load.finish();
@@ -250,7 +259,7 @@ class HibernationIT extends FreshTopic {
     @Test
     void shouldActivateForScheduledRecordsAfterTheLeaderHasDied() throws Exception {
         Instant due = Race.win(Duration.ofSeconds(12), time -> {
-            startAll(); // a slow run may have killed a leader before
+            startKilled(); // a slow run may have killed a leader before
             deleteTopic();
             client.topics().create(TOPIC, 3, 3);
             Instant then = Instant.now().plus(time);
@@ -269,7 +278,7 @@ class HibernationIT extends FreshTopic {
                                     .count()
                             == 3);
             assertThat(client.schedules().list(TOPIC, "", 10).totalRecords()).isEqualTo(3);
-            cluster.node(cluster.leaderOf(client, TOPIC, 0)).kill();
+            cluster.kill(cluster.leaderOf(client, TOPIC, 0));
             return then;
         });
 
@@ -303,7 +312,7 @@ class HibernationIT extends FreshTopic {
     private static int readAll(int node) {
         int records = 0;
         try (Reader reader = client.newReader(ReaderSettings.builder(TOPIC)
-                .node(cluster.node(node).address())
+                .node(cluster.address(node))
                 .mode(ReadMode.leader())
                 .build())) {
             for (ReceivedRecord record : reader) {

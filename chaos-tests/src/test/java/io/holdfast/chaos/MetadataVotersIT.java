@@ -28,7 +28,7 @@ class MetadataVotersIT {
 
     @Test
     void shouldFindALeaderThoughTheLastOneDiedWhileTheVotersChanged() throws Exception {
-        try (TestCluster cluster = TestCluster.start(VOTERS, List.of());
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(VOTERS, List.of());
                 HoldfastClient client = cluster.connect()) {
             cluster.add();
             for (int round = 1; round <= ROUNDS; round++) {
@@ -40,10 +40,10 @@ class MetadataVotersIT {
                         + " ms kill the leader, " + leader);
                 client.cluster().setNodeState(drained, NodeState.DRAINING);
                 Thread.sleep(meanwhileMs);
-                cluster.node(leader).kill();
+                cluster.kill(leader);
                 awaitTopic(cluster, client, round, leader);
                 client.cluster().setNodeState(drained, NodeState.ACTIVE);
-                cluster.restart(leader);
+                cluster.start(leader);
             }
             awaitOrder(client);
             TestCluster.await("all nodes to know all topics", PATIENCE, () -> knowAll(cluster, client, ROUNDS, 0));
@@ -52,7 +52,7 @@ class MetadataVotersIT {
     }
 
     /** Returns when a new topic is known to all running nodes. */
-    private static void awaitTopic(TestCluster cluster, HoldfastClient client, int round, int dead) {
+    private static void awaitTopic(EmbeddedCluster cluster, HoldfastClient client, int round, int dead) {
         String topic = "round-" + round;
         TestCluster.await("topic " + topic + " on all nodes but " + dead, PATIENCE, () -> {
             try {
@@ -67,10 +67,10 @@ class MetadataVotersIT {
         });
     }
 
-    private static boolean knowAll(TestCluster cluster, HoldfastClient client, int topics, int dead) {
+    private static boolean knowAll(EmbeddedCluster cluster, HoldfastClient client, int topics, int dead) {
         try {
             for (int node = 1; node <= NODES; node++) {
-                String address = cluster.node(node).address();
+                String address = cluster.address(node);
                 if (node != dead && client.cluster().describe(address).topics() != topics) {
                     return false;
                 }

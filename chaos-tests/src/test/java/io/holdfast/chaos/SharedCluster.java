@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 
-/** Tests of a class that have one cluster of three among them, and a client. */
+/** Tests of a class that share three nodes that are processes, and a client. */
 abstract class SharedCluster {
     static TestCluster cluster;
     static HoldfastClient client;

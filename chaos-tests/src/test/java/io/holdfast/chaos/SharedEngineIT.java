@@ -12,13 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with the shared engine. The other tests use it only with {@code HOLDFAST_PARTITIONS_ENGINE=shared}. */
-class SharedEngineIT extends SharedCluster {
+class SharedEngineIT extends CrashingCluster {
     private static final String TOPIC = "busy";
     private static final int PARTITIONS = 24;
 
@@ -34,10 +33,10 @@ class SharedEngineIT extends SharedCluster {
         client.topics().create(TOPIC, PARTITIONS, 3);
         try (KeyedLoad load = new KeyedLoad(client, TOPIC, 4 * PARTITIONS, 500, 200)) {
             load.awaitProgress(500, PATIENCE);
-            cluster.node(cluster.leaderOf(client, TOPIC, 0)).kill();
+            cluster.kill(cluster.leaderOf(client, TOPIC, 0));
             load.awaitProgress(500, PATIENCE);
-            List.of(1, 2, 3).forEach(node -> cluster.node(node).kill());
-            cluster.startAll();
+            cluster.kill(1, 2, 3);
+            cluster.startKilled();
             load.awaitProgress(500, PATIENCE);
             load.finish();
 
@@ -56,7 +55,7 @@ class SharedEngineIT extends SharedCluster {
             producer.send(ProducerRecord.of("scrubbed", null, new byte[100])).join();
         }
         cluster.awaitCaughtUp(client, 2, "scrubbed", 0, 1, PATIENCE);
-        String address = cluster.node(2).address();
+        String address = cluster.address(2);
 
         // The journal can drop the file by itself before the scrub reads it.
         TestCluster.await("a scrub to find damage", PATIENCE, () -> {
@@ -72,8 +71,8 @@ class SharedEngineIT extends SharedCluster {
             assertThat(damage.reason()).contains("journal");
             assertThat(damage.repaired()).isTrue();
         });
-        cluster.node(2).kill();
-        cluster.startAll();
+        cluster.kill(2);
+        cluster.startKilled();
         cluster.awaitCaughtUp(client, 2, "scrubbed", 0, 1, PATIENCE);
     }
 

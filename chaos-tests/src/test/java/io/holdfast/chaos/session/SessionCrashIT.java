@@ -3,8 +3,8 @@ package io.holdfast.chaos.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
+import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.RunningCluster;
-import io.holdfast.chaos.TestCluster;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.TopicConfig;
 import java.io.IOException;
@@ -22,7 +22,7 @@ class SessionCrashIT {
     @Test
     void shouldPublishTheWillsOfADeadNodeAndNoMessageTwice() throws IOException {
         List<String> yaml = List.of(RunningCluster.MQTT.replace("=", ": "));
-        try (TestCluster cluster = TestCluster.start(3, yaml);
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(3, yaml);
                 HoldfastClient client = cluster.connect()) {
             RunningCluster.await(
                     "feature level 2",
@@ -41,12 +41,11 @@ class SessionCrashIT {
             }
             assertThat(devices.get(0).received()).isZero();
 
-            cluster.node(3).kill();
+            cluster.kill(3);
             repeatAll(cluster, 1);
             assertThat(wills.values(DEVICES)).hasSize(DEVICES).doesNotHaveDuplicates();
-            cluster.node(1).kill();
-            cluster.node(2).kill();
-            cluster.startAll();
+            cluster.kill(1, 2);
+            cluster.startKilled();
             repeatAll(cluster, 2);
 
             RunningCluster.await("a connection to node 1", RunningCluster.PATIENCE, () -> isReadable(data));
@@ -60,7 +59,7 @@ class SessionCrashIT {
     }
 
     /** No message is released, so each is a duplicate if the session has it. */
-    private static void repeatAll(TestCluster cluster, int node) throws IOException {
+    private static void repeatAll(EmbeddedCluster cluster, int node) throws IOException {
         for (int i = 0; i < DEVICES; i++) {
             try (Device device = new Device(cluster.mqttAddress(node), Device.named("sender" + i, 3600))) {
                 assertThat(device.isResumed)

@@ -5,6 +5,7 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.TestCluster;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,7 +32,7 @@ class TransactionCopyIT {
 
     @Test
     void shouldAbortRecordsThatAReplicaHasCopied() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3, TestCluster.SMALL_LOGS);
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(3, TestCluster.SMALL_LOGS);
                 HoldfastClient client = cluster.connect()) {
             long topicId = client.topics().create(TOPIC, 1, 3).id();
             try (Producer plain = client.newProducer();
@@ -50,7 +50,7 @@ class TransactionCopyIT {
                 plain.send(record("last")).join();
 
                 cluster.wipe(3);
-                cluster.restart(3);
+                cluster.start(3);
                 cluster.awaitCaughtUp(client, 3, TOPIC, List.of(ENTRIES + 3L), PATIENCE);
                 Path copied = cluster.dataDirectory(3).resolve("partitions/" + topicId + "-0");
                 await(
@@ -64,8 +64,8 @@ class TransactionCopyIT {
             await("the abort", PATIENCE, () -> read(client, cluster.address(3)).size() > 1);
             assertThat(read(client, cluster.address(3))).containsExactly("first", "last");
 
-            Stream.of(1, 2, 3).forEach(node -> cluster.node(node).kill());
-            cluster.startAll();
+            cluster.kill(1, 2, 3);
+            cluster.startKilled();
 
             for (String address : cluster.addresses()) {
                 assertThat(read(client, address)).containsExactly("first", "last");

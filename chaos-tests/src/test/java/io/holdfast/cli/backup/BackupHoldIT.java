@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.TestCluster;
 import io.holdfast.client.BackupCuts;
 import io.holdfast.client.ClientSettings;
@@ -32,7 +33,7 @@ class BackupHoldIT {
 
     @Test
     void shouldKeepRecordsUnderEachLeaderAndEndWhenItIsAbandoned() throws Exception {
-        try (TestCluster cluster = TestCluster.start(3, List.of());
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(3, List.of());
                 HoldfastClient client = cluster.connect();
                 HoldfastClient patient =
                         HoldfastClient.connect(ClientSettings.builder(String.join(",", cluster.addresses()))
@@ -59,11 +60,11 @@ class BackupHoldIT {
             try {
                 write(client);
                 for (int node = 1; node <= 3; node++) {
-                    cluster.node(node).kill();
+                    cluster.kill(node);
                     assertThat(cuts.take(Duration.ofSeconds(30)).logs())
                             .map(log -> log.partitions().get(0).end())
                             .containsExactly(2L, 2L);
-                    cluster.startAll();
+                    cluster.startKilled();
                 }
                 assertThatThrownBy(() -> client.topics().trim(AGING, 1))
                         .hasMessageContaining("kept for a running backup");
