@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each dead letter arrives somewhere, also if its queue ends first, or its next queue does not take it. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AmqpDeadLettersIT extends AmqpCluster {
     private static final Map<String, Object> AT_ONCE = Map.of("x-message-ttl", 0);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What programs get from RabbitMQ 4 with its default settings: large messages, ignored arguments and quorum queues. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AmqpDefaultsIT extends AmqpCluster {
     private static final int BODY_BYTES_MAX = 16 << 20;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** holdfast backup: out of one cluster and into another, with everything where it was. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class BackupIT {
     private static final String EVENTS = "events";
     private static final String EMPTIED = "emptied";

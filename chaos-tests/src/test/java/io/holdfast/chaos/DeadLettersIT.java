@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dead letters whose group or whose original record is not what it was. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class DeadLettersIT extends HealthyCluster {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Message ids: a record that is sent repeatedly is stored once, after any failure. Logs are small here. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class DedupIT extends CrashingCluster {
     private static final long SEED = Seeds.first();
 

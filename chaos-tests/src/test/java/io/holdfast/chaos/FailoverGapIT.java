@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** How long a partition accepts no writes after its leader is killed. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @Tag("smoke")
 class FailoverGapIT {
     private static final Duration PATIENCE = TestCluster.PATIENCE;

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** JetStream where it meets the other protocols, the command line, backups and mirrors. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class JetStreamIT {
     private static MirrorSite site;
     private static MirrorSite other;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInfo;
  * Situations that users have reported as issues of nats-io/nats-server; each test has the number of one. With
  * {@code -Dholdfast.nats=ADDRESS,ADDRESS}, they run on a cluster of that server instead.
  */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class JetStreamReportsIT {
     private static final String PEER = System.getProperty("holdfast.nats");
     private static final String SHORT_WAIT = "ack_wait:300000000,";

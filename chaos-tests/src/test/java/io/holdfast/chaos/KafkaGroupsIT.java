@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consumers with Kafka's newer group protocol, which are members of the same groups as Holdfast's consumers. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class KafkaGroupsIT extends KafkaCluster {
     @BeforeAll
     static void start() throws IOException {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SIGKILL of everything that can be killed, under load: nothing acknowledged may be lost, doubled or out of order. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class KillsIT {
     private static final String TOPIC = "kills";
     private static final int PARTITIONS = 3;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages of 10 MB on three nodes with the default settings and heap. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class LargeMessagesIT extends SharedCluster {
     /** More than a heap holds. */
     private static final int BURST = 60;

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A second site: what it copies, and the ways to it and back. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class MirrorIT {
     private static MirrorSite first;
     private static MirrorSite second;

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publish, pull, streaming pull, acknowledgements and deadlines, through a follower. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @Tag("smoke")
 class PubSubDeliveryIT extends PubSubCluster {
     @BeforeAll

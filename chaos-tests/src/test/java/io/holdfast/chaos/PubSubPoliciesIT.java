@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the settings of a subscription do, through a follower. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class PubSubPoliciesIT extends PubSubCluster {
     private static final String SOURCE = "CloudPubSubDeadLetterSource";
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** The ways of a published message: through exchanges, to other nodes, to subjects, and in transactions. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("smoke")
 class PublishingIT {

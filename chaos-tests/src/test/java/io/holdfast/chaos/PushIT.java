@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Queue groups that push, on three nodes. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PushIT extends HealthyCluster {
     private static final AtomicInteger TOPICS = new AtomicInteger();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A restart takes as long as there is to replay, not as long as there is data, and all partitions are soon led again. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class RestartIT {
     private static final long LARGE_MIB = Long.getLong("holdfast.restart.mib", 10_240L);
 

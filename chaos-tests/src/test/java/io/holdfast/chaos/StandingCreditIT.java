@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the Raft entries between the publish of a message and its delivery. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class StandingCreditIT extends AmqpCluster {
     private static final int MESSAGES = 60;
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Transactions of the Java client, with three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class TransactionClientIT {
     private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Queue groups and consumer groups in transactions. Each test has a topic with one partition, and a group of the same name. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class TransactionGroupsIT {
     /** Longer than any test, so that only the test ends a transaction. */
     private static final Duration LONG = Duration.ofMinutes(15);

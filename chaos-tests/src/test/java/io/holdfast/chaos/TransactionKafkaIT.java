@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Transactions of Kafka's clients. Each test has a name for its topic, its group and its transactional id. There is one node, because members
  * of classic groups and kafkajs rightly fail a transaction if a coordinator moves.
  */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class TransactionKafkaIT extends KafkaCluster {
     private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
     private static final Map<String, Object> UNCOMMITTED = Map.of("isolation.level", "read_uncommitted");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link WatchedTraffic} in a JVM of its own. {@link BlockingCalls} lists what blocks, and what is permitted. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class EventLoopsIT {
     @Test
     void shouldMakeNoBlockingCallOnAnEventLoop(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sessions of a node that is killed, and of a cluster that is killed. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class SessionCrashIT {
     private static final int DEVICES = 16;
     private static final int MESSAGES = 20;

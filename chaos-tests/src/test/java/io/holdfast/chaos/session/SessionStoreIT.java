@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Takeovers, wills and QoS 2 of MQTT's publishers, on three nodes. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class SessionStoreIT {
     private static final int CLIENT_ID_NOT_VALID = 0x85;
     private static final int TAKEN_OVER = 0x8E;

@@ -63,7 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An acknowledgement of any protocol covers the bound queues and the stored sessions of the others. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class DurableDestinationsIT {
     private static final String SUBJECTS = "amq.topic";
     private static final Map<String, Object> ROOM_FOR_ONE = Map.of("x-max-length", 1, "x-overflow", "reject-publish");

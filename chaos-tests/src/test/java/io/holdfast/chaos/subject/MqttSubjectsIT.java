@@ -40,7 +40,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /**
  * Where the messages of MQTT go. Live messages may be lost between nodes, so the tests that expect them have both clients on one node.
  */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MqttSubjectsIT {
     private static final String FALLBACK = "holdfast-mqtt";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** RetainedService on three nodes. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class RetainedIT {
     private static EmbeddedCluster cluster;
 

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
  * Storing and the feed, on real partitions. Live messages may be lost when a leader changes or a link is slow, so the tests that expect all
  * of them use a partition with one replica, and subscribe on its node.
  */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class RouterIT {
     private static final int NODES = 3;
     private static final int NATS_PORT = 4222;

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** SubjectService on three nodes, by gRPC and HTTP. Topics with one replica make subscribers read from other nodes. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SubscribeIT {
     private static final Start EARLIEST = Start.newBuilder().setEarliest(true).build();

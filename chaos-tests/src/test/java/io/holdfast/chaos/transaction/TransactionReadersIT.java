@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What each kind of reader gets while a transaction is open, and after its end. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 @Timeout(300)
 class TransactionReadersIT {
     private static final int NODES = 3;

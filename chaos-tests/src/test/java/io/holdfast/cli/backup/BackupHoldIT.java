@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The hold of a backup, on three nodes. */
-@Tag("both-engines-slow")
+@Tag("both-engines")
 class BackupHoldIT {
     private static final Duration BRIEF = Duration.ofSeconds(1);
     private static final TopicPartition AGING = TopicPartition.of("aging", 0);
