@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs {@code holdfast chaos run} as a user does: a few scenarios in CI, all of them with -Pchaos or -Psoak. */
 @Tag("alone")
+@Tag("loss")
 class ChaosIT {
     private static final String WHICH = System.getProperty("holdfast.chaos", "smoke");
     private static final String MINUTES = System.getProperty("holdfast.chaos.minutes", "0.2");

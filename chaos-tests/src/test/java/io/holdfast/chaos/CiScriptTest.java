@@ -99,7 +99,8 @@ class CiScriptTest extends ScriptFolder {
 
         assertThat(calls().subList(5, calls().size())).containsExactly("LongTest", "ShortTest", "SmokeIT-shared");
         assertThat(shell(0, ".ci/run list")).contains("repeated m:LongTest");
-        assertThat(root.resolve("target/ci/first-tries/failsafe-reports-LongTest-output.txt")).exists();
+        assertThat(root.resolve("target/ci/first-tries/failsafe-reports-LongTest-output.txt"))
+                .exists();
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** SIGKILL of everything that can be killed, under load: nothing acknowledged may be lost, doubled or out of order. */
 @Tag("both-engines")
+@Tag("loss")
 class KillsIT {
     private static final String TOPIC = "kills";
     private static final int PARTITIONS = 3;
