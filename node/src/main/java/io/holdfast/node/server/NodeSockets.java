@@ -82,7 +82,9 @@ public final class NodeSockets {
                 suspended.countDown();
             }
         }
-        Uninterruptibles.awaitUninterruptibly(suspended, LOOP_WAIT_SECONDS, TimeUnit.SECONDS);
+        if (!Uninterruptibles.awaitUninterruptibly(suspended, LOOP_WAIT_SECONDS, TimeUnit.SECONDS)) {
+            LOG.warn("an event loop is busy, and may notice that its connections are cut");
+        }
     }
 
     /** Bypasses Netty, whose handlers would say goodbye. Netty closes the socket when it reads the end of the input. */
