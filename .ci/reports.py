@@ -5,7 +5,6 @@ import shutil
 from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
-from xml.etree import ElementTree
 
 from classes import name_of
 
@@ -73,11 +72,10 @@ def _read(module: str, file: Path) -> tuple[str, Report]:
 
 
 def _verdict(file: Path) -> Verdict:
-    try:
-        elements = {element.tag for element in ElementTree.parse(file).iter()}
-    except ElementTree.ParseError:
-        return Verdict.FAILED
-    if elements & {"failure", "error"}:
+    """A parser would refuse the report of a test that has printed a character which XML does not permit."""
+    markup = re.sub(r"<!\[CDATA\[.*?]]>", "", file.read_text(encoding="latin-1"), flags=re.DOTALL)
+    elements = set(re.findall(r"<(/?\w+)", markup))
+    if elements & {"failure", "error"} or "/testsuite" not in elements:
         return Verdict.FAILED
     if "skipped" in elements:
         return Verdict.SKIPPED

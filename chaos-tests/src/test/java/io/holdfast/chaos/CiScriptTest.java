@@ -133,6 +133,13 @@ class CiScriptTest extends ScriptFolder {
         assertThat(shell(2, ".ci/run nothing")).contains("usage");
     }
 
+    @Test
+    void shouldNotJudgeWhatATestHasPrinted() throws Exception {
+        results("ShortTest", "<system-out><![CDATA[<failure/> \uffff]]></system-out>");
+
+        assertThat(run(0, "short")).containsExactly("ShortTest");
+    }
+
     private List<String> addClasses(int count) throws IOException {
         List<String> names = IntStream.range(10, 10 + count)
                 .mapToObj(i -> "Other" + i + "IT")
