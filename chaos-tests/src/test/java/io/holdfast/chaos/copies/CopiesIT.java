@@ -27,7 +27,7 @@ class CopiesIT {
     private static final int STAGES = 3;
 
     static LongStream seeds() {
-        return LongStream.of(Seeds.many(1));
+        return LongStream.of(Seeds.many(1, 262_114_704));
     }
 
     static LongStream recoverySeeds() {

@@ -23,6 +23,14 @@ public interface ReadableLog {
     /** The offset after the last record before this offset that exists, or the start of the log. */
     long recordsEnd(long untilOffset);
 
+    /**
+     * Where the log should start if the records before an offset are due for deletion. It keeps a gap that follows the last of them, as a
+     * recovery or a copy leaves one: a reader that waits there has missed nothing, so it must not be before the start of the log.
+     */
+    default long startWithout(long dueOffset) {
+        return dueOffset;
+    }
+
     /** Offset of the first record appended at or after this time. The high watermark if there is none. */
     long offsetAt(long timeMs);
 }

@@ -58,21 +58,6 @@ public final class SkippedOffsets {
                 .toList());
     }
 
-    /**
-     * The offset after the last one before {@code until} that was not skipped. A deleter stops there: a reader that waits in the gap has
-     * missed no record, so it must not be before the start of the log.
-     */
-    public long usedUntil(long until) {
-        long end = until;
-        for (int i = ranges.size() - 1; i >= 0; i--) {
-            OffsetRange range = ranges.get(i);
-            if (range.from() < end && end <= range.until()) {
-                end = range.from();
-            }
-        }
-        return end;
-    }
-
     /** How many offsets in [from, until) were skipped. */
     public long within(long from, long until) {
         long skipped = 0;

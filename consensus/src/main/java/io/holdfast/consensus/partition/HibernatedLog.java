@@ -112,6 +112,10 @@ final class HibernatedLog implements Closeable {
         return untilOffset >= recordsEnd ? recordsEnd : open().recordsEnd(untilOffset);
     }
 
+    long batchesEnd(long untilOffset) throws IOException {
+        return open().batchesEnd(untilOffset);
+    }
+
     /** @param range within the log */
     RecordCount count(OffsetRange range, IntPredicate mayRead) throws IOException {
         if (compaction.getCompactedTo() <= range.from()

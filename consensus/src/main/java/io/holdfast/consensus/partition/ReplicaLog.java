@@ -170,6 +170,13 @@ public final class ReplicaLog implements ReadableLog {
                 open -> open.log().recordsEnd(untilOffset), hibernated -> hibernated.recordsEnd(untilOffset));
     }
 
+    @Override
+    public long startWithout(long dueOffset) {
+        return dueOffset <= startOffset()
+                ? dueOffset
+                : replica.ask(open -> open.log().batchesEnd(dueOffset), hibernated -> hibernated.batchesEnd(dueOffset));
+    }
+
     /** Converts a start position to an offset, for a reader of committed records. Without a position: the start of the log. */
     public long offsetOf(Start position) {
         return offsetOf(position, replica.stableOffset());

@@ -6,7 +6,6 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.compaction.Compactions;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
-import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableQuestion;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.StreamCommand;
@@ -261,13 +260,11 @@ public final class ReplicaStream implements ReplicaComponent {
     /** The command that takes some removed records before an offset out of the log; null if there are none. */
     public StreamCommand.@Nullable Builder planRelease(long until) {
         long trimmable = Math.min(until, replica.stableOffset()); // no trim passes an open transaction
-        SkippedOffsets skipped = replica.log().skipped();
         StreamCommand.Builder release = ask(table -> StreamCommand.newBuilder()
                 .addAllReleased(Compactions.command(table.unreleased(until)).getRemovedList())
                 .setReleasedBefore(
-                        table.isStream()
-                                ? skipped.usedUntil(Math.min(trimmable, table.firstOffset(replica.highWatermark())))
-                                : 0));
+                        table.isStream() ? Math.min(trimmable, table.firstOffset(replica.highWatermark())) : 0));
+        release.setReleasedBefore(replica.log().startWithout(release.getReleasedBefore()));
         return release.getReleasedCount() > 0
                         || release.getReleasedBefore() > replica.log().startOffset()
                 ? release

@@ -2,7 +2,6 @@ package io.holdfast.consensus.component;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SkippedOffsetsTest {
@@ -16,15 +15,6 @@ class SkippedOffsetsTest {
         assertThat(skipped.used(150, 50)).isZero();
         assertThat(skipped.between(50, 150).bounds()).containsExactly(50L, 100L, 105L, 150L);
         assertThat(skipped.between(100, 105).bounds()).isEmpty();
-    }
-
-    @Test
-    void shouldEndTheUsedOffsetsBeforeAdjacentGaps() {
-        SkippedOffsets skipped =
-                SkippedOffsets.NONE.with(10, 100).with(100, 200).with(205, 300);
-
-        assertThat(LongStream.of(5, 10, 11, 100, 200, 201, 300, 301).map(skipped::usedUntil))
-                .containsExactly(5L, 10L, 10L, 10L, 10L, 201L, 205L, 301L);
     }
 
     @Test

@@ -81,7 +81,7 @@ public final class RecordHolders {
      * @param unread the first offset that a consumer group needs, which only other nodes know
      */
     public @Nullable TrimCommand planTrim(PartitionReplica replica, Map<Cause, Long> due, long unread) {
-        long before = replica.log().skipped().usedUntil(deletableUntil(replica, due, unread));
+        long before = replica.log().startWithout(deletableUntil(replica, due, unread));
         if (before <= replica.log().startOffset()) {
             return null;
         }

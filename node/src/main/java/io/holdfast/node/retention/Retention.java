@@ -233,7 +233,7 @@ public final class Retention implements AutoCloseable {
         long limit() {
             long settled = deletesSettled() ? Longs.min(unsettled, keptSettled, replica.stableOffset()) : 0;
             long due = Longs.max(byAge, bySize, settled);
-            return replica.log().skipped().usedUntil(config.getProtectUnsettled() ? Math.min(due, unsettled) : due);
+            return replica.log().startWithout(config.getProtectUnsettled() ? Math.min(due, unsettled) : due);
         }
 
         /** In a work queue, records wait for its one queue group, even if consumer groups have read them. */

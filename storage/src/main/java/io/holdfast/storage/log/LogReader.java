@@ -114,6 +114,18 @@ final class LogReader {
         });
     }
 
+    long batchesEnd(long untilOffset) throws IOException {
+        return ask(all -> {
+            long end = -1;
+            for (int i = all.size() - 1; i >= 0 && end < 0; i--) {
+                BatchIndex index = all.get(i).index();
+                long ordinal = index.lastAtMost(BatchEntry::baseOffset, untilOffset - 1);
+                end = ordinal < 0 ? -1 : Math.min(index.get(ordinal).nextOffset(), untilOffset);
+            }
+            return Math.max(end, offsets.start());
+        });
+    }
+
     RecordCount count(long from, long until, long compactedTo, IntPredicate mayRead) throws IOException {
         return ask(all -> {
             long start = Math.max(from, offsets.start());

@@ -381,6 +381,11 @@ public final class PartitionLog implements Closeable {
         return reader.recordsEnd(untilOffset);
     }
 
+    /** Like {@link #recordsEnd}, but removed records count while their batch is in a file. */
+    public long batchesEnd(long untilOffset) throws IOException {
+        return reader.batchesEnd(untilOffset);
+    }
+
     /**
      * How many records exist in [from, until).
      *

@@ -644,6 +644,24 @@ class PartitionLogTest {
     }
 
     @Test
+    void shouldEndItsBatchesBeforeAGapButAfterRemovedRecords() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        assertThat(log.batchesEnd(0)).isZero();
+        log.skip(0, 10);
+        append(log, 1, "first", "removed");
+        log.remove(List.of(new OffsetRange(11, 12)));
+        log.skip(12, 20);
+        append(log, 2, "last");
+
+        Map<Long, Long> ends = Map.of(10L, 0L, 11L, 11L, 12L, 12L, 20L, 12L, 21L, 21L);
+        for (long until : ends.keySet()) {
+            assertThat(log.batchesEnd(until)).as("until %d", until).isEqualTo(ends.get(until));
+        }
+        log.trim(15);
+        assertThat(log.batchesEnd(20)).isEqualTo(15);
+    }
+
+    @Test
     void shouldNotEndAtARewrittenBatchWhoseOtherRecordsWereRemoved() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         append(log, 1, "kept");
