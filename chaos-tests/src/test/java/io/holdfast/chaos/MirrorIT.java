@@ -565,6 +565,23 @@ class MirrorIT {
         assertThat(queuesOfSecond()).contains("user-again").doesNotContain("user-gone");
     }
 
+    @Test
+    void shouldDropTheMirrorOfAQueueThatEndedBeforeItsDeclarationWasCopied() throws Exception {
+        ExchangeAdmin exchanges = first.client().exchanges();
+        for (String queue : List.of("brief-again", "brief-gone")) {
+            exchanges.declare(QueueDeclaration.of(queue).withArguments(Map.of("x-expires", 3_600_000L)));
+            second.client().mirrors().follow(first.client().mirrors().describe(queue), 0, 0);
+            exchanges.deleteQueue("/", queue, false, false);
+        }
+        exchanges.declare(QueueDeclaration.of("brief-again"));
+        first.send("brief-again", "new");
+
+        second.promote(first, "brief-*");
+
+        assertThat(second.values("brief-again")).containsExactly("new");
+        assertThat(second.client().topics().list("brief-gone")).isEmpty();
+    }
+
     private static List<String> queuesOfSecond() {
         return second.client().exchanges().queues("/").stream()
                 .map(queue -> queue.declaration().name())

@@ -7,6 +7,7 @@ import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.record.DeclaredNames;
 import java.util.stream.IntStream;
 
 /** Decides whether an existing topic may follow a source: only if no offset could get two records. */
@@ -47,11 +48,24 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
                                 && queue.ownsTopic()
                                 && (queue.declaration().autoDelete()
                                         || queue.declaration().arguments().containsKey("x-expires")));
-        return endsByItself
+        return (endsByItself || isEmptyAndUndeclared(to))
                 && mirror.role() == MirrorStatus.Role.FOLLOWING
                 && mirror.source().startsWith(clusterId + "/")
                 && !sources.failures().containsKey(to.name())
                 && (from == null || !mirror.source().equals(from.identity()));
+    }
+
+    /** A declaration is copied after its topic, so a queue can end in between. Its kind is then unknown, but its mirror has nothing to keep. */
+    private static boolean isEmptyAndUndeclared(MirroredTopic mirror) {
+        return mirror.status().queueGroups().contains(DeclaredNames.GROUP)
+                && mirror.queueGroups().stream().allMatch(queue -> queue.declared() == null)
+                && isEmpty(mirror);
+    }
+
+    /** Whether it never had a record, and waits for none. */
+    private static boolean isEmpty(MirroredTopic topic) {
+        return topic.partitions().stream()
+                .allMatch(one -> one.problem().isEmpty() && one.highWatermark() == 0 && one.scheduled() == 0);
     }
 
     /** For a successor: the first offset of the target that it has not copied. */
@@ -95,9 +109,7 @@ record Lineage(MirroredTopic from, MirroredTopic to) {
                     : "";
         }
         if (to.status().source().isEmpty()) {
-            return to.partitions().stream().allMatch(one -> one.highWatermark() == 0 && one.scheduled() == 0)
-                    ? ""
-                    : "the target has other records. " + SourceCheck.COPY_AGAIN;
+            return isEmpty(to) ? "" : "the target has other records. " + SourceCheck.COPY_AGAIN;
         }
         return "the source was created again, or is another cluster: the mirror follows "
                 + to.status().source() + ", not " + from.identity() + ". " + SourceCheck.COPY_AGAIN;
