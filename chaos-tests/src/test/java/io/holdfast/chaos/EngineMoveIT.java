@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves the partitions of a running cluster to the shared engine and back. */
+@Tag("loss")
 class EngineMoveIT extends CrashingCluster {
     private static final String TOPIC = "busy";
     private static final int PARTITIONS = 10;

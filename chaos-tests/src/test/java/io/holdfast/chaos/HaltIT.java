@@ -29,11 +29,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link EmbeddedCluster#kill} does to a node in this JVM what {@code kill -9} does to a process. */
+@Tag("loss")
 class HaltIT {
     private static final String TOPIC = "orders";
     private static final int BEFORE_RESTART = 30;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Hibernated partitions lose no records, serve no stale reads, and are activated quickly. */
 @OnlyOnRatis
+@Tag("loss")
 class HibernationIT extends CrashingCluster {
     private static final String TOPIC = "fresh";
     private static final long SEED = Seeds.first();

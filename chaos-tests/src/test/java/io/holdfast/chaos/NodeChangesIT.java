@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Nodes come and go under load, while others are killed, paused and emptied: nothing acknowledged is lost, doubled or
  * out of order, and in the end everything is where the metadata say, evenly.
  */
+@Tag("loss")
 class NodeChangesIT {
     private static final String TOPIC = "moves";
     private static final int PARTITIONS = 4;

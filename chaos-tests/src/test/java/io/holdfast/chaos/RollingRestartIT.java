@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that are asked to stop, or paused, one after the other under load. */
+@Tag("loss")
 class RollingRestartIT {
     private static final String TOPIC = "rolling";
     private static final Duration PATIENCE = TestCluster.PATIENCE;

@@ -14,9 +14,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with the shared engine. The other tests use it only with {@code HOLDFAST_PARTITIONS_ENGINE=shared}. */
+@Tag("loss")
 class SharedEngineIT extends CrashingCluster {
     private static final String TOPIC = "busy";
     private static final int PARTITIONS = 24;
