@@ -13,6 +13,7 @@ _HAS_TESTS = re.compile(
     r"^ *@(Test|ParameterizedTest|RepeatedTest|TestFactory)\b|^(public )?class \w+(Test|IT) extends ", re.MULTILINE
 )
 _IS_ABSTRACT = re.compile(r"^(public )?(abstract class|interface) ", re.MULTILINE)
+_PARENT = re.compile(r"^(?:\w+ )*class \w+ extends (\w+)", re.MULTILINE)
 _TAG = re.compile(r'^@Tag\("([\w-]+)"\)', re.MULTILINE)
 
 
@@ -63,13 +64,22 @@ def name_of(module: str, java_name: str, on_shared_engine: bool) -> str:
 def find() -> list[TestClass]:
     """All that CI can run, also in files that git does not know yet."""
     listing = ["git", "ls-files", "--cached", "--others", "--exclude-standard", f"*{SOURCES}*.java"]
+    sources = sorted(set(subprocess.check_output(listing, text=True).splitlines()))
+    texts = {source: Path(source).read_text(encoding="utf-8") for source in sources if Path(source).exists()}
     found = []
-    for source in sorted(set(subprocess.check_output(listing, text=True).splitlines())):
-        text = Path(source).read_text(encoding="utf-8") if Path(source).exists() else ""
-        tags = frozenset(_TAG.findall(text))
+    for source, text in texts.items():
+        tags = _tags(source, texts)
         if _HAS_TESTS.search(text) and not _IS_ABSTRACT.search(text) and not tags & {"tool", "docker"}:
             digest = hashlib.sha256(text.encode()).hexdigest()[:8]
             found.append(TestClass(source, tags, digest, on_shared_engine=False))
             if "both-engines" in tags and source.endswith("IT.java"):
                 found.append(TestClass(source, tags, digest, on_shared_engine=True))
     return found
+
+
+def _tags(source: str, texts: dict[str, str]) -> frozenset[str]:
+    """With those that it inherits from a class in its package."""
+    text = texts.get(source, "")
+    parent = _PARENT.search(text)
+    inherited = _tags(Path(source).with_stem(parent[1]).as_posix(), texts) if parent else frozenset()
+    return inherited | frozenset(_TAG.findall(text))

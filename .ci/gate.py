@@ -1,6 +1,7 @@
 """Runs the test classes that .ci/run asks for, repeats a few that fail, and updates the ledger."""
 
 import os
+import signal
 import subprocess
 import sys
 from collections import Counter
@@ -137,4 +138,5 @@ def summarize(first: dict[str, Report], second: dict[str, Verdict]) -> bool:
 
 
 if __name__ == "__main__":
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # for `.ci/run list | head`
     sys.exit(main(sys.argv[1:]))

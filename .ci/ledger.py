@@ -9,7 +9,7 @@ FILE = Path(".ci/ledger.txt")
 HEADER = "# Written by .ci/run: class, seconds of processor time, last run, digest of the source that has passed.\n"
 
 # Seconds of processor time in one run, besides the build, the lint and the short tests.
-BUDGET = 1_900
+BUDGET = 1_500
 # Each class runs at least once in this many runs.
 ROTATION = 4
 NEW_CLASS_COST = 20

@@ -134,6 +134,13 @@ class CiScriptTest extends ScriptFolder {
     }
 
     @Test
+    void shouldLetAClassInheritTheTagsOfItsParent() throws Exception {
+        stub("m/src/test/java/LongerTest.java", "class LongerTest extends LongTest {}");
+
+        assertThat(shell(0, ".ci/run list")).contains("m:LongerTest").doesNotContain("m:ShortTest");
+    }
+
+    @Test
     void shouldNotJudgeWhatATestHasPrinted() throws Exception {
         results("ShortTest", "<system-out><![CDATA[<failure/> \uffff]]></system-out>");
 
