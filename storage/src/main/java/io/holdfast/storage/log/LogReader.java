@@ -117,7 +117,7 @@ final class LogReader {
     long batchesEnd(long untilOffset) throws IOException {
         return ask(all -> {
             long end = -1;
-            for (int i = all.size() - 1; i >= 0 && end < 0; i--) {
+            for (int i = Math.min(holding(all, untilOffset - 1), all.size() - 1); i >= 0 && end < 0; i--) {
                 BatchIndex index = all.get(i).index();
                 long ordinal = index.lastAtMost(BatchEntry::baseOffset, untilOffset - 1);
                 end = ordinal < 0 ? -1 : Math.min(index.get(ordinal).nextOffset(), untilOffset);
