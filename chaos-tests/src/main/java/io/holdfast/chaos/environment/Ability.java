@@ -16,6 +16,8 @@ public enum Ability {
     CLOCK("set the clock of a node"),
     /** Slow and failing flushes. */
     SYNCS("delay flushes, or make them fail"),
+    /** Sectors that cannot be read. */
+    READS("make reads of a disk fail"),
     /** Filling the disk of a node. */
     SMALL_DISK("fill a disk"),
     /** No fault: reading the heap, the threads and the open files of a node. */

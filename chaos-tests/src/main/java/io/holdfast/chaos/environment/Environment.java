@@ -170,11 +170,21 @@ public interface Environment extends AutoCloseable {
     /** Changes the time of day of a node. */
     void moveClock(int node, Duration by) throws IOException;
 
-    /** Makes each flush of a node take longer by this time. */
+    /** Makes each flush of a node take longer by this time. A shorter time also applies to the flushes that wait. */
     void slowSyncs(int node, Duration by) throws IOException;
 
     /** Makes each flush of a node fail until the node is started again. */
     void failSyncs(int node) throws IOException;
+
+    /** Makes the 4 KiB of a node's file that have this position unreadable for the node, also after a restart. A node has one such sector. */
+    default void failReads(int node, Path file, long position) throws IOException {
+        throw new UnsupportedOperationException(Ability.READS.words());
+    }
+
+    /** How many reads of a node have met an unreadable sector. */
+    default long failedReads(int node) throws IOException {
+        throw new UnsupportedOperationException(Ability.READS.words());
+    }
 
     /** Fills the disk of a node, except for this many bytes. */
     void fillDisk(int node, long bytesLeft) throws IOException;

@@ -14,11 +14,16 @@ import java.util.Map;
  * unflushed writes for {@link LostWrites}.
  */
 final class FaultyDisk {
-    private static final int CONTROLS = 8;
+    private static final int CONTROLS = 9;
     private static final int CLOCK_NANOS = 0;
     private static final int SYNC_MICROS = 1;
     private static final int SYNC_ERRNO = 2;
     private static final int FAILED_SYNCS = 3;
+    private static final int UNREADABLE_INODE = 5;
+    private static final int UNREADABLE_FROM = 6;
+    private static final int UNREADABLE_TO = 7;
+    private static final int FAILED_READS = 8;
+    private static final int SECTOR_BYTES = 4096;
     private static final int EIO = 5;
     private static final String CONTROL_VARIABLE = "FAULTS_CONTROL";
 
@@ -76,10 +81,30 @@ final class FaultyDisk {
         set(Path.of(System.getenv(CONTROL_VARIABLE)), SYNC_ERRNO, on ? EIO : 0);
     }
 
+    /** Replaces an earlier unreadable sector. */
+    void failReads(Path file, long position) throws IOException {
+        set(UNREADABLE_INODE, 0);
+        Path link = control.resolveSibling("faults.unreadable");
+        Files.deleteIfExists(link);
+        Files.createLink(link, file); // no other file gets the inode if the node deletes this one
+        long from = position / SECTOR_BYTES * SECTOR_BYTES;
+        set(UNREADABLE_FROM, from);
+        set(UNREADABLE_TO, from + SECTOR_BYTES);
+        set(UNREADABLE_INODE, (Long) Files.getAttribute(link, "unix:ino"));
+    }
+
+    long failedReads() throws IOException {
+        return get(FAILED_READS);
+    }
+
     long failedSyncs() throws IOException {
+        return get(FAILED_SYNCS);
+    }
+
+    private long get(int which) throws IOException {
         return ByteBuffer.wrap(Files.readAllBytes(control))
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .getLong(FAILED_SYNCS * Long.BYTES);
+                .getLong(which * Long.BYTES);
     }
 
     private void set(int which, long value) throws IOException {

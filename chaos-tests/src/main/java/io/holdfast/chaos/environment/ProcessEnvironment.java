@@ -166,7 +166,7 @@ public final class ProcessEnvironment implements Environment {
             all.add(Ability.PACKETS);
         }
         if (faultLibrary != null) {
-            all.addAll(Set.of(Ability.POWER, Ability.CLOCK, Ability.SYNCS));
+            all.addAll(Set.of(Ability.POWER, Ability.CLOCK, Ability.SYNCS, Ability.READS));
         }
         if (ProcessUsage.isMeasurable()) {
             all.add(Ability.USAGE);
@@ -350,6 +350,16 @@ public final class ProcessEnvironment implements Environment {
             }
             Thread.onSpinWait();
         }
+    }
+
+    @Override
+    public void failReads(int node, Path file, long position) throws IOException {
+        disk(node).failReads(file, position);
+    }
+
+    @Override
+    public long failedReads(int node) throws IOException {
+        return disk(node).failedReads();
     }
 
     @Override

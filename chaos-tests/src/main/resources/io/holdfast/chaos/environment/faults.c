@@ -4,10 +4,12 @@
  *
  *   FAULTS_DIR      directory below which files are watched, without links in its path
  *   FAULTS_JOURNAL  directory for the journal, on the same file system and not below the other
- *   FAULTS_CONTROL  file of 8 numbers of 8 bytes, which the harness changes while the process runs:
+ *   FAULTS_CONTROL  file of 9 numbers of 8 bytes, which the harness changes while the process runs:
  *                            0: nanoseconds to add to the time of day   1: microseconds that each sync takes longer
  *                            2: errno with which each sync fails         3: syncs that failed so far (written here)
  *                            4: bytes after which writes fail with ENOSPC, 0 for never (counted down here)
+ *                            5: inode of a file that has unreadable bytes   6, 7: where they begin and end
+ *                            8: reads that failed so far (written here)
  *
  * The journal says how to undo each write since the file was last synced, so that after a kill the harness can put the
  * files back to what a machine without power would have. Its position is the time in it: a sync makes durable what was
@@ -49,7 +51,7 @@
 #define REAL(name) ({ static __typeof__(&name) real; if (!real) real = (__typeof__(&name))dlsym(RTLD_NEXT, #name); real; })
 #define FDS 65536
 
-static int64_t still[8];
+static int64_t still[9];
 static volatile int64_t *control = still;
 static char dir[PATH_MAX], journal_dir[PATH_MAX];
 static size_t dir_length;
@@ -114,7 +116,7 @@ static void note_write(int fd, off_t offset, size_t n) {
     char link[64];
     snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
     int reader = REAL(open)(link, O_RDONLY | O_CLOEXEC);
-    ssize_t got = reader < 0 ? -1 : pread(reader, bytes, old, offset);
+    ssize_t got = reader < 0 ? -1 : REAL(pread)(reader, bytes, old, offset);
     if (reader >= 0) REAL(close)(reader);
     if (got != old) { perror("old bytes for the journal of faults"); abort(); }
   }
@@ -163,15 +165,39 @@ WRITE(int, fallocate64, fd, o + n, 0, (int fd, int mode, off64_t o, off64_t n), 
 WRITE(int, posix_fallocate, fd, o + n, 0, (int fd, off_t o, off_t n), (fd, o, n))
 WRITE(int, posix_fallocate64, fd, o + n, 0, (int fd, off64_t o, off64_t n), (fd, o, n))
 
-static void nap(int64_t us) {
-  struct timespec t = {us / 1000000, us % 1000000 * 1000};
-  while (us > 0 && nanosleep(&t, &t) && errno == EINTR);
+/* How many of n bytes a read gets: as in the kernel, those before the unreadable ones, or an error if there are none. */
+static ssize_t readable(int fd, off_t offset, size_t n) {
+  struct stat s;
+  if (!control[5] || !n || !watched(fd) || fstat(fd, &s) || (int64_t)s.st_ino != control[5]) return n;
+  if (offset == -1) offset = lseek(fd, 0, SEEK_CUR);
+  if (offset >= s.st_size || offset >= control[7] || offset + (int64_t)n <= control[6]) return n;
+  if (offset < control[6]) return control[6] - offset;
+  __sync_fetch_and_add(&control[8], 1);
+  errno = EIO;
+  return -1;
+}
+
+#define READ(name, offset, params, args) \
+  ssize_t name params { \
+    ssize_t good = readable(fd, offset, n); \
+    return good < 0 ? -1 : REAL(name) args; \
+  }
+READ(read, -1, (int fd, void *b, size_t n), (fd, b, good))
+READ(pread, o, (int fd, void *b, size_t n, off_t o), (fd, b, good, o))
+READ(pread64, o, (int fd, void *b, size_t n, off64_t o), (fd, b, good, o))
+
+/* In short steps, so that a sync that hangs returns when the harness ends the delay. */
+static void delay(void) {
+  for (int64_t slept = 0, left; (left = control[1] - slept) > 0; slept += 20000) {
+    struct timespec t = {0, (left < 20000 ? left : 20000) * 1000};
+    while (nanosleep(&t, &t) && errno == EINTR);
+  }
 }
 
 #define SYNC(name) \
   int name(int fd) { \
     if (!watched(fd)) return REAL(name)(fd); \
-    nap(control[1]); \
+    delay(); \
     pthread_mutex_lock(&lock); \
     int64_t began = lseek(journal, 0, SEEK_END); \
     pthread_mutex_unlock(&lock); \
