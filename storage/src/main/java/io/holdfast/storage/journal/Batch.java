@@ -157,6 +157,24 @@ final class Batch {
         bytes.clear().position(HEADER_BYTES);
     }
 
+    /**
+     * The size of the batch whose header is at this position; negative if that is no header.
+     *
+     * @param bytesMax the size that it cannot exceed
+     */
+    static int sizeAt(ByteBuffer bytes, int position, long bytesMax) {
+        long size = HEADER_BYTES + Integer.toUnsignedLong(bytes.getInt(position + 8));
+        return bytes.getInt(position) == MAGIC && size <= Math.min(bytesMax, Integer.MAX_VALUE) ? (int) size : -1;
+    }
+
+    static int checksumAt(ByteBuffer bytes, int position) {
+        return bytes.getInt(position + 4);
+    }
+
+    static long sequenceAt(ByteBuffer bytes, int position) {
+        return bytes.getLong(position + 12);
+    }
+
     static int checksum(ByteBuffer data) {
         CRC32C crc = new CRC32C();
         crc.update(data.duplicate());

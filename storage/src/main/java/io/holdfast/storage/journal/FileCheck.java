@@ -63,11 +63,12 @@ public final class FileCheck {
     /** Returns where the batch ends. */
     private long check(FileChannel channel, ByteBuffer buffer) throws IOException {
         read(channel, buffer, position, Batch.HEADER_BYTES);
-        int expected = buffer.getInt(4);
-        long batchEnd = position + Batch.HEADER_BYTES + Integer.toUnsignedLong(buffer.getInt(8));
-        if (buffer.getInt(0) != Batch.MAGIC || buffer.getLong(12) != sequence || batchEnd > end) {
+        int expected = Batch.checksumAt(buffer, 0);
+        int size = Batch.sizeAt(buffer, 0, end - position);
+        if (size < 0 || Batch.sequenceAt(buffer, 0) != sequence) {
             throw damaged("has a wrong header");
         }
+        long batchEnd = position + size;
         CRC32C crc = Batch.salted(file.salt());
         crc.update(buffer.position(8));
         for (long at = position + Batch.HEADER_BYTES; at < batchEnd; at += READ_BYTES) {

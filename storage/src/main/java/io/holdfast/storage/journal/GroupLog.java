@@ -1,24 +1,35 @@
 package io.holdfast.storage.journal;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft log and the vote of one group in a {@link Journal}. Changes are visible at once, and on disk after {@link Journal#flush}. Only
  * for the thread of the journal.
+ *
+ * <p>If a start finds that entries are damaged or lost, the log begins after them. It then opens only with a checkpoint that has them. The
+ * entries before this <em>gap</em> stay in a log of their own, for a recovery that has no better copy.
  */
 public final class GroupLog {
+    /** The start of a log that may have lost its last entries or its vote. No checkpoint reaches it. */
+    static final long LOST_END = 1L << 62;
+
     private static final long UNKNOWN = -1;
 
     private final UUID group;
     private final Journal journal;
-    private final EntryIndex entries = new EntryIndex();
+    private EntryIndex entries = new EntryIndex();
     private final SortedSet<Long> changesOfMembers = new TreeSet<>();
     private long term;
     private @Nullable String votedFor;
@@ -38,6 +49,10 @@ public final class GroupLog {
     private long neededBytes;
     /** No file after this one removes entries of this log. */
     private long cutInFile;
+    /** The entries before the last gap; null if there are none. */
+    private @Nullable GroupLog beforeGap;
+    /** Describes the damage that has made that gap; null if its file is gone. */
+    private @Nullable String damage;
 
     /**
      * An entry of the log.
@@ -57,20 +72,81 @@ public final class GroupLog {
     /**
      * Connects the log with the group's checkpoint. Call this before anything else.
      *
-     * @throws DamagedLogException if the entry after the checkpoint is missing although later ones are here
+     * @throws DamagedLogException as {@link #checkContinues}
      */
     public void open(long checkpointIndex, long checkpointTerm) throws DamagedLogException {
-        long needs = start == UNKNOWN ? droppedTo : start;
-        if (needs > checkpointIndex) {
-            throw new DamagedLogException("the log of group " + group + " begins after " + needs
-                    + ", but the last checkpoint has only the entries up to " + checkpointIndex);
-        }
+        checkContinues(checkpointIndex);
         if (start == UNKNOWN) {
             start = checkpointIndex;
             startTerm = checkpointTerm;
         }
         checkpointed(checkpointIndex);
         isOpen = true;
+    }
+
+    /** Fails if the log lacks an entry after the checkpoint, or may have lost its end. */
+    public void checkContinues(long checkpointIndex) throws DamagedLogException {
+        if ((start == UNKNOWN ? droppedTo : start) > checkpointIndex) {
+            throw new DamagedLogException(
+                    (hasLostEnd()
+                                    ? "the Raft log may have lost its last entries: "
+                                    : "the Raft log lacks entries that no checkpoint has: ")
+                            + (damage != null ? damage : "files of " + journal.folder() + " were damaged or lost"));
+        }
+    }
+
+    /** Fails if the replica may have had an entry after both its checkpoint and the {@link #last} one. */
+    public void checkEnd(long checkpointIndex) throws DamagedLogException {
+        checkContinues(start == UNKNOWN ? checkpointIndex : LOST_END - 1);
+    }
+
+    /** Whether the replica may have had entries after the {@link #last} one, or a later vote. */
+    public boolean hasLostEnd() {
+        return start == LOST_END;
+    }
+
+    /**
+     * The intact entries that follow this one, until they have about this size. They can be before a gap. Empty at the end of the log.
+     *
+     * @throws DamagedLogException if the next entry is damaged or may be lost
+     */
+    public List<LogEntry> readAfter(long index, int bytesMax) throws IOException {
+        GroupLog part = parts().filter(one -> one.start <= index && index < one.last())
+                .reduce(this, (earlier, later) -> later);
+        part.checkContinues(index);
+        List<LogEntry> found = new ArrayList<>();
+        try {
+            for (long next = index + 1, bytes = 0; next <= part.last() && bytes < bytesMax; next++) {
+                found.add(part.read(next));
+                bytes += Batch.ENTRY_BYTES + part.sizeOf(next);
+            }
+        } catch (IllegalStateException e) {
+            if (found.isEmpty()) {
+                throw new DamagedLogException(String.valueOf(e.getMessage()));
+            }
+        }
+        return found;
+    }
+
+    /** Whether an entry lacks its payload, also before a gap. */
+    public boolean lacksAnyPayload() {
+        return parts().anyMatch(part -> part.lastWithoutPayload(0) > 0);
+    }
+
+    boolean hasGap() {
+        return beforeGap != null || damage != null;
+    }
+
+    /** The logs before the gaps, oldest first, and then this one. */
+    Stream<GroupLog> parts() {
+        if (beforeGap == null) {
+            return Stream.of(this);
+        }
+        Deque<GroupLog> parts = new ArrayDeque<>();
+        for (GroupLog part = this; part != null; part = part.beforeGap) {
+            parts.addFirst(part);
+        }
+        return parts.stream();
     }
 
     /** Whether the group's checkpoint is known. */
@@ -257,6 +333,16 @@ public final class GroupLog {
     public void checkpointed(long index) {
         count(0, index, -1);
         checkpointed = Math.max(checkpointed, index);
+        if (index >= start) {
+            closeGaps();
+        }
+    }
+
+    private void closeGaps() {
+        for (; beforeGap != null; beforeGap = beforeGap.beforeGap) {
+            beforeGap.replayTruncate(beforeGap.start + 1);
+        }
+        damage = null;
     }
 
     /**
@@ -335,6 +421,7 @@ public final class GroupLog {
 
     /** Gives back what the log takes of the journal's limits. */
     void deleted() {
+        closeGaps();
         replayTruncate(start + 1);
     }
 
@@ -347,29 +434,17 @@ public final class GroupLog {
     void writeEnd(Batch batch) {
         if (start != UNKNOWN) {
             batch.end(group, last(), termAt(last()));
+        } else if (droppedTo != UNKNOWN) { // the term of that entry is unknown
+            batch.truncate(group, droppedTo + 1);
         }
     }
 
     // ---- recovery
 
-    void replayEntry(
-            long index,
-            long itsTerm,
-            long previousTerm,
-            boolean isMembers,
-            boolean lacksPayload,
-            EntryIndex.Place place)
-            throws DamagedLogException {
-        if (start == UNKNOWN) { // the entries before are in files that were dropped
-            start = index - 1;
-            startTerm = previousTerm;
-        }
-        if (index != last() + 1 || previousTerm != termAt(last())) {
-            throw new DamagedLogException("the journal has entry " + index + " of group " + group + " after entry "
-                    + last() + " of term " + termAt(last()));
-        }
-        add(index, itsTerm, isMembers, place, null);
-        entries.setLacksPayload(index, lacksPayload);
+    /** The entry follows the last one. */
+    void replayEntry(BatchRecords.Entry entry, EntryIndex.Place place) {
+        add(entry.index(), entry.term(), entry.isMembers(), place, null);
+        entries.setLacksPayload(entry.index(), entry.lacksPayload());
     }
 
     void replayTruncate(long from) {
@@ -381,7 +456,7 @@ public final class GroupLog {
         heldFrom = Math.min(heldFrom, from);
         entries.truncate(from);
         changesOfMembers.tailSet(from).clear();
-        if (from <= start) { // in recovery, if the entries before are in files that were dropped
+        if (from <= start || start == UNKNOWN) { // in recovery, if the entries before are in files that were dropped
             start = UNKNOWN;
             startTerm = UNKNOWN;
             droppedTo = from - 1;
@@ -389,16 +464,45 @@ public final class GroupLog {
     }
 
     void replayReset(long index, long itsTerm) {
+        closeGaps();
         replayTruncate(start + 1);
         start = index;
         startTerm = itsTerm;
     }
 
-    void replayEnd(long index, long itsTerm) {
-        if (start == UNKNOWN) { // the entries up to here are in files that were dropped
-            start = index;
-            startTerm = itsTerm;
+    /**
+     * The log ended with this entry at this point of the journal.
+     *
+     * @param cause describes the damage, in case the entry is not here
+     */
+    void replayEnd(long index, long itsTerm, @Nullable String cause) {
+        if (start != UNKNOWN && start <= index && index <= last() && termAt(index) == itsTerm) {
+            if (index < last()) { // a lost batch has removed the later entries
+                replayTruncate(index + 1);
+            }
+            return;
         }
+        if (!entries.isEmpty()) {
+            beginGap();
+        }
+        damage = cause != null ? cause : damage;
+        start = index; // without damage, the entries up to here are in files that were dropped
+        startTerm = itsTerm;
+    }
+
+    private void beginGap() {
+        GroupLog before = new GroupLog(group, journal);
+        before.beforeGap = beforeGap;
+        before.start = start;
+        before.startTerm = startTerm;
+        before.entries = entries;
+        before.changesOfMembers.addAll(changesOfMembers);
+        before.neededBytes = neededBytes;
+        before.cutInFile = cutInFile;
+        beforeGap = before;
+        entries = new EntryIndex();
+        changesOfMembers.clear();
+        neededBytes = 0;
     }
 
     void replayVote(long newTerm, @Nullable String candidate) {

@@ -14,10 +14,13 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Raft logs and the votes of all groups of a node. Groups write into one {@link Batch}, which one flush brings to disk. The next batch is
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * any more, and the process must be replaced.
  */
 public final class Journal implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
+    private static final int FINDINGS_LOGGED = 10;
     /** Such batches make their file grow by themselves. To write zeros first would take longer than it saves. */
     private static final int LARGE_BATCH_BYTES = 128 << 10;
 
@@ -43,6 +48,7 @@ public final class Journal implements Closeable {
     private final OldFiles old;
     private final Batch batch = new Batch();
     private final FlushedMark mark;
+    private final EndsFile ends;
     private long sequence;
     private long heldBytes;
     private long heldBytesMax = Long.MAX_VALUE;
@@ -63,40 +69,43 @@ public final class Journal implements Closeable {
         this.settings = settings;
         this.mark = new FlushedMark(folder);
         this.work = work;
+        this.ends = new EndsFile(folder);
         this.spares = new SpareFiles(folder, settings, work);
         this.old = new OldFiles(folder, settings, files, groups.values(), spares, work);
     }
 
-    /**
-     * Opens the journal in a folder, which is created if it does not exist.
-     *
-     * @throws DamagedLogException if something is missing that was flushed. Nothing was changed then
-     */
+    /** Opens the journal in a folder, which is created if it does not exist. Logs that are damaged refuse to {@link GroupLog#open open}. */
     public static Journal open(Path folder, JournalSettings settings) throws IOException {
-        return open(folder, settings, step -> {
-            Thread thread = new Thread(step, "journal-files");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return open(folder, settings, Journal::inNewThread);
+    }
+
+    /** As {@link #open}, for groups that store their votes elsewhere. Their logs do not depend on the votes here. */
+    public static Journal openWithoutVotes(Path folder, JournalSettings settings) throws IOException {
+        return open(folder, settings, worker(folder, Journal::inNewThread), false);
+    }
+
+    private static void inNewThread(Runnable step) {
+        Thread thread = new Thread(step, "journal-files");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /** @param executor runs the {@link FileWorker} */
     static Journal open(Path folder, JournalSettings settings, Executor executor) throws IOException {
-        return open(
-                folder,
-                settings,
-                new FileWorker(executor, () -> Files.getFileStore(folder).getUsableSpace()));
+        return open(folder, settings, worker(folder, executor), true);
     }
 
-    static Journal open(Path folder, JournalSettings settings, FileWorker work) throws IOException {
+    private static FileWorker worker(Path folder, Executor executor) {
+        return new FileWorker(executor, () -> Files.getFileStore(folder).getUsableSpace());
+    }
+
+    static Journal open(Path folder, JournalSettings settings, FileWorker work, boolean hasVotes) throws IOException {
         DurableDirectory.create(folder);
         Journal journal = new Journal(folder, settings, work);
         boolean isOpen = false;
         try {
             Map<JournalFile, FileTime> written = journal.openFiles();
-            journal.sequence = new JournalRecovery(journal.files.values(), journal).run(FlushedMark.read(folder));
-            journal.seal();
-            journal.beginsNewFile = true;
+            journal.recover(hasVotes);
             journal.removeLeftovers(written);
             isOpen = true;
             return journal;
@@ -126,6 +135,31 @@ public final class Journal implements Closeable {
             }
         }
         return written;
+    }
+
+    private void recover(boolean hasVotes) throws IOException {
+        OptionalLong flushed = FlushedMark.find(folder);
+        JournalRecovery.Result found =
+                new JournalRecovery(folder, files, ends.read(), new LogReplay(this, hasVotes)).run(flushed);
+        recordsEnds |= !found.findings().isEmpty();
+        sequence = found.next();
+        beginsNewFile = true;
+        if (!found.findings().isEmpty()) {
+            LOG.error(
+                    "check the disk: the journal is damaged. Only replicas that need the lost bytes stay closed. {}",
+                    String.join("; ", found.findings().stream().limit(FINDINGS_LOGGED).toList()));
+            found.damaged().forEach(old::damaged);
+            beginFile(); // before a new mark hides the loss, the journal must say what is known of each log
+            flush();
+        }
+        if (flushed.isEmpty()) {
+            mark.create(sequence - 1);
+        }
+        seal();
+    }
+
+    public Path folder() {
+        return folder;
     }
 
     private List<Path> list() throws IOException {
@@ -220,7 +254,7 @@ public final class Journal implements Closeable {
         }
     }
 
-    /** From now on, each new file also says where each log ends. Versions before feature level 4 cannot open the journal afterwards. Any thread. */
+    /** From now on, each new file also says where each log ends, as it does after damage. Versions before feature level 4 cannot open the journal afterwards. Any thread. */
     public void recordEnds() {
         recordsEnds = true;
     }
@@ -290,7 +324,7 @@ public final class Journal implements Closeable {
         if (bytes.remaining() < Batch.CHECKSUM_BYTES + place.length() || bytes.getInt() != Batch.checksum(bytes)) {
             old.damaged(file);
             throw new IllegalStateException(
-                    file + " at " + place.position() + ": an entry does not match its checksum");
+                    file.damageAt(place.position()) + ": an entry does not match its checksum");
         }
         return bytes.slice();
     }
@@ -399,6 +433,13 @@ public final class Journal implements Closeable {
             endFile();
             old.shrink(nowMs);
         }
+        storeEnds(write -> work.add(write::run));
+    }
+
+    private void storeEnds(Executor writer) {
+        if (flushes > 0 && failure == null && batch.isEmpty()) {
+            ends.store(sequence - 1, groups.values(), writer);
+        }
     }
 
     /** Has the next file prepared if flushes are small. Returns whether it should replace this one now. */
@@ -425,6 +466,7 @@ public final class Journal implements Closeable {
     @Override
     public void close() throws IOException {
         work.finish();
+        storeEnds(Runnable::run);
         old.close();
         mark.close();
         for (JournalFile file : files.values()) {

@@ -3,6 +3,7 @@ package io.holdfast.storage.journal;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -10,6 +11,7 @@ import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file of {@link Batch batches}, each at a multiple of {@link #ALIGNMENT}.
@@ -38,7 +40,9 @@ final class JournalFile implements Closeable {
     private long usedSinceMs = NEVER;
 
     private boolean hasGrown;
-    private boolean isDamaged;
+    private volatile boolean isDamaged;
+    /** The last one; null if there was none. */
+    private volatile @Nullable String readError;
 
     private JournalFile(long number, long firstSequence, long salt, Path path) throws IOException {
         this.number = number;
@@ -168,19 +172,41 @@ final class JournalFile implements Closeable {
 
     /** Removes what follows the last batch, such as the entries of an earlier use. Any thread, when the file is not continued. */
     void cut() throws IOException {
-        channel.truncate(end);
+        if (!isDamaged) { // a disk may read it at the next start
+            channel.truncate(end);
+        }
     }
 
-    /** Fills the buffer as far as the file reaches. */
+    /** Fills the buffer as far as the file reaches. A page that the disk cannot read gives zeros, so it fails as a wrong checksum does. */
     void read(ByteBuffer to, long position) throws IOException {
         long at = position;
         while (to.hasRemaining()) {
-            int count = channel.read(to, at);
+            int count = readSome(to, at);
             if (count < 0) {
                 return;
             }
             at += count;
         }
+    }
+
+    /** The kernel returns the pages before an unreadable one without an error. */
+    private int readSome(ByteBuffer to, long position) throws ClosedChannelException {
+        try {
+            return channel.read(to, position);
+        } catch (ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            readError = e.getMessage();
+            int count = (int) Math.min(to.remaining(), PAGE_BYTES - position % PAGE_BYTES);
+            to.put(new byte[count]);
+            return count;
+        }
+    }
+
+    /** Describes bytes that are missing or do not match their checksum. */
+    String damageAt(long position) {
+        String error = readError;
+        return path + " is damaged at byte " + position + (error == null ? "" : " (" + error + ")");
     }
 
     void force() throws IOException {

@@ -1,162 +1,160 @@
 package io.holdfast.storage.journal;
 
-import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.FlushedMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.UUID;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a journal after a stop or a crash. A batch is written only after the one before was flushed. So an unreadable batch was incomplete
- * when the process ended if nothing follows it, and is ignored. If something follows, or the batch was sealed, it is damaged.
+ * when the process ended if nothing follows it, and is ignored. If something follows, or the batch was sealed, it is damaged. Without the
+ * mark of the sealed batches, the journal may have lost its end. {@link LogReplay} finds the logs that the damage affects.
  *
  * <p>The last batch may be in the page cache only: the process may have ended before the flush, or because it failed. So it is written
  * again.
  */
 final class JournalRecovery {
-    private final Collection<JournalFile> files;
-    private final Journal journal;
-    private ByteBuffer bytes = ByteBuffer.allocateDirect(1 << 20);
+    private final Path folder;
+    private final NavigableMap<Long, JournalFile> files;
+    private final LogReplay logs;
+    private final BatchReader reader = new BatchReader();
+    private final List<String> findings = new ArrayList<>();
+    private final Set<JournalFile> damaged = new LinkedHashSet<>();
+    /** Null if there are none, or they are replayed. */
+    private @Nullable ByteBuffer ends;
     /** Sequence of the next batch. */
     private long next;
-    /** The last batch, if nothing proves that it was flushed. */
-    private @Nullable Unproven last;
 
-    private record Unproven(JournalFile file, long position) {}
+    /**
+     * @param next sequence of the next batch
+     * @param findings describe the damage, and name its files
+     */
+    record Result(long next, List<String> findings, Set<JournalFile> damaged) {}
 
-    /** @param files in the order of their numbers */
-    JournalRecovery(Collection<JournalFile> files, Journal journal) {
+    /** @param ends see {@link EndsFile#read} */
+    JournalRecovery(Path folder, NavigableMap<Long, JournalFile> files, @Nullable ByteBuffer ends, LogReplay logs) {
+        this.folder = folder;
         this.files = files;
-        this.journal = journal;
+        this.logs = logs;
+        // The newest file begins with the same facts, and the sequences of older ones change in a rewrite.
+        boolean isNewer = ends != null
+                && !files.isEmpty()
+                && Batch.sequenceAt(ends, 0) >= files.lastEntry().getValue().firstSequence();
+        this.ends = isNewer ? ends : null;
     }
 
     /**
-     * Restores the logs of all groups, and returns the sequence of the next batch.
+     * Restores the logs of all groups.
      *
-     * @param flushed sequence of a batch that must exist; negative if none is known
+     * @param mark sequence of a batch that must exist
      */
-    long run(long flushed) throws IOException {
-        boolean isFirst = true;
-        for (JournalFile file : files) {
-            if (isFirst) {
-                next = file.firstSequence();
-                isFirst = false;
-            } else if (file.firstSequence() != next) {
-                throw damaged("the files before " + file + " end with batch " + (next - 1) + " instead of "
-                        + (file.firstSequence() - 1));
+    Result run(OptionalLong mark) throws IOException {
+        long flushedEnd = Math.max(mark.orElse(FlushedMark.NONE), endsSequence()) + 1;
+        next = files.isEmpty() ? 0 : files.firstEntry().getValue().firstSequence();
+        for (JournalFile file : files.values()) {
+            var following = files.higherEntry(file.number());
+            if (following == null) {
+                read(file, flushedEnd, Long.MAX_VALUE);
+            } else { // a file is created after everything before it was flushed
+                long end = following.getValue().firstSequence();
+                read(file, end, end);
             }
-            last = null; // a file is created after everything before it was flushed
-            read(file);
         }
-        if (flushed >= next) {
-            throw damaged("it ends before batch " + next + ", but batch " + flushed + " was flushed");
+        if (next < flushedEnd && files.isEmpty()) {
+            lose(flushedEnd, "all files of " + folder + " are missing");
         }
-        if (last != null && readBatch(last.file, last.position)) {
-            last.file.write(bytes, last.position);
-            last.file.force();
+        if (mark.isEmpty() && !files.isEmpty()) {
+            lose(next, FlushedMark.fileIn(folder) + " is missing or damaged, so the journal may have lost its end");
         }
-        return next;
+        logs.finish();
+        return new Result(next, findings, damaged);
     }
 
-    private static DamagedLogException damaged(String what) {
-        return new DamagedLogException(
-                "the journal is damaged, so this node may have forgotten entries and votes. Start it with an empty"
-                        + " data directory, so that it gets new copies: " + what);
-    }
-
-    private void read(JournalFile file) throws IOException {
+    /**
+     * @param flushedEnd the batches before this one were flushed
+     * @param end the batches from this one on are not in the file
+     */
+    private void read(JournalFile file, long flushedEnd, long end) throws IOException {
+        BatchSearch search = new BatchSearch(file);
         long position = 0;
-        while (readBatch(file, position) && sequence() == next) {
-            if (bytes.remaining() == Batch.HEADER_BYTES) {
-                last = null; // earlier versions ended a flushed journal with an empty batch
+        long lastPosition = -1;
+        while (next < end) {
+            BatchReader.Found batch = reader.read(file, position, next);
+            if (batch == null || (!batch.isIntact() && next >= flushedEnd)) {
+                BatchSearch.Place later = search.after(new BatchSearch.Place(position, next), end);
+                if (later == null) {
+                    break;
+                }
+                if (batch == null) {
+                    damaged.add(file);
+                    lose(later.sequence(), file.damageAt(position));
+                    position = later.position();
+                    continue;
+                }
+            }
+            if (batch.bytes().limit() == Batch.HEADER_BYTES) { // earlier versions ended a flushed journal so
+                lastPosition = -1;
                 break;
             }
-            last = new Unproven(file, position);
-            next++;
-            int size = bytes.remaining();
-            replay(file, position);
-            position = JournalFile.aligned(position + size);
+            replay(batch, file, position);
+            lastPosition = position;
+            position = JournalFile.aligned(position + batch.bytes().limit());
         }
         file.endsAt(position);
-        for (long later = position; later < file.size(); later += JournalFile.ALIGNMENT) {
-            if (readBatch(file, later) && sequence() > next) {
-                throw damaged("batch " + next + " at " + position + " of " + file + " cannot be read, but batch "
-                        + sequence() + " follows at " + later);
+        if (next < flushedEnd) {
+            damaged.add(file);
+            lose(flushedEnd, file.damageAt(position) + ", or the file after it is missing");
+        } else if (end == Long.MAX_VALUE && lastPosition >= 0) {
+            writeAgain(file, lastPosition);
+        }
+    }
+
+    private void replay(BatchReader.Found batch, JournalFile file, long position) throws IOException {
+        if (!batch.isIntact()) {
+            damaged.add(file);
+            findings.add(file.damageAt(position));
+        }
+        logs.replay(batch, file, position);
+        replayEndsBefore(++next);
+    }
+
+    /** The batches before this one are lost. */
+    private void lose(long until, String description) {
+        findings.add(description);
+        logs.lost(description);
+        boolean isLostAfterEnds = endsSequence() < until - 1;
+        replayEndsBefore(until);
+        if (isLostAfterEnds) {
+            logs.lost(description);
+        }
+        next = until;
+    }
+
+    private void replayEndsBefore(long sequence) {
+        if (ends != null && endsSequence() < sequence) {
+            if (!findings.isEmpty()) {
+                logs.replayEnds(ends);
             }
+            ends = null;
         }
     }
 
-    private long sequence() {
-        return bytes.getLong(12);
+    private long endsSequence() {
+        return ends == null ? FlushedMark.NONE : Batch.sequenceAt(ends, 0);
     }
 
-    /** Reads a batch from its magic on. Returns false if there is none at this position. */
-    private boolean readBatch(JournalFile file, long position) throws IOException {
-        bytes.clear().limit(Batch.HEADER_BYTES);
-        file.read(bytes, position);
-        if (bytes.hasRemaining() || bytes.getInt(0) != Batch.MAGIC) {
-            return false;
+    private void writeAgain(JournalFile file, long position) throws IOException {
+        BatchReader.Found last = reader.read(file, position, next - 1);
+        if (last != null && last.isIntact()) {
+            file.write(last.bytes(), position);
+            file.force();
         }
-        int length = bytes.getInt(8);
-        if (length < 0 || length > file.size() - position - Batch.HEADER_BYTES) {
-            return false;
-        }
-        if (bytes.capacity() < Batch.HEADER_BYTES + length) {
-            bytes = ByteBuffer.allocateDirect(Batch.HEADER_BYTES + length);
-        }
-        bytes.clear().limit(Batch.HEADER_BYTES + length);
-        file.read(bytes, position);
-        bytes.flip();
-        return bytes.limit() == Batch.HEADER_BYTES + length && bytes.getInt(4) == Batch.checksum(file.salt(), bytes);
-    }
-
-    private void replay(JournalFile file, long position) throws IOException {
-        ByteBuffer records = bytes.duplicate().position(Batch.HEADER_BYTES);
-        while (records.hasRemaining()) {
-            int number = records.get();
-            Batch.Kind kind = Batch.Kind.of(number);
-            if (kind == null) {
-                throw new IOException(file + " has a record of kind " + number + ": a newer version has written it");
-            }
-            UUID group = new UUID(records.getLong(), records.getLong());
-            GroupLog log = journal.group(group);
-            switch (kind) {
-                case ENTRY, ENTRY_WITHOUT_PAYLOAD -> replayEntry(log, kind, records, file, position);
-                case TRUNCATE -> log.replayTruncate(records.getLong());
-                case RESET -> log.replayReset(records.getLong(), records.getLong());
-                case END -> log.replayEnd(records.getLong(), records.getLong());
-                case VOTE -> log.replayVote(records.getLong(), name(records));
-                case DELETE -> journal.replayDelete(group);
-            }
-        }
-    }
-
-    private static void replayEntry(GroupLog log, Batch.Kind kind, ByteBuffer records, JournalFile file, long position)
-            throws DamagedLogException {
-        long index = records.getLong();
-        long term = records.getLong();
-        long previousTerm = records.getLong();
-        boolean isMembers = records.get() != 0;
-        int length = records.getInt();
-        log.replayEntry(
-                index,
-                term,
-                previousTerm,
-                isMembers,
-                kind == Batch.Kind.ENTRY_WITHOUT_PAYLOAD,
-                new EntryIndex.Place(file.number(), position + records.position(), length));
-        records.position(records.position() + Batch.CHECKSUM_BYTES + length);
-    }
-
-    private static @Nullable String name(ByteBuffer records) {
-        short length = records.getShort();
-        if (length < 0) {
-            return null;
-        }
-        byte[] name = new byte[length];
-        records.get(name);
-        return new String(name, StandardCharsets.UTF_8);
     }
 }

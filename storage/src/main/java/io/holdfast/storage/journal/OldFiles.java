@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,13 +80,17 @@ final class OldFiles implements Closeable {
     }
 
     private List<GroupLog> needing(long lastFile) {
-        return logs.stream().filter(log -> log.firstNeededFile() <= lastFile).toList();
+        return parts().filter(log -> log.firstNeededFile() <= lastFile).toList();
     }
 
-    /** Number of the last file that is too old or damaged; 0 if there is none. */
+    private Stream<GroupLog> parts() {
+        return logs.stream().flatMap(GroupLog::parts);
+    }
+
+    /** Number of the last file that is too old or damaged; 0 if there is none. A damaged file stays while a log lacks its entries, because a disk may read it at the next start. */
     private long lastUnwanted(long nowMs) {
         return files.descendingMap().values().stream()
-                .filter(file -> file.isDamaged() || file.isOlder(settings.expiryMs(), nowMs))
+                .filter(file -> (file.isDamaged() && logs.stream().noneMatch(GroupLog::hasGap)) || file.isOlder(settings.expiryMs(), nowMs))
                 .mapToLong(JournalFile::number)
                 .findFirst()
                 .orElse(0);
@@ -126,12 +131,12 @@ final class OldFiles implements Closeable {
     }
 
     private void dropUnneeded(long upTo, long unwanted) {
-        long needed = logs.stream().mapToLong(GroupLog::firstNeededFile).min().orElse(Long.MAX_VALUE);
+        long needed = parts().mapToLong(GroupLog::firstNeededFile).min().orElse(Long.MAX_VALUE);
         long kept = Math.min(needed, upTo + 1);
-        logs.forEach(log -> log.dropFilesBefore(kept));
+        parts().forEach(log -> log.dropFilesBefore(kept));
         while (files.firstKey() < kept) {
             JournalFile file = files.pollFirstEntry().getValue();
-            boolean isReusable = file.number() > unwanted && file.end() < 2 * settings.fileBytes();
+            boolean isReusable = file.number() > unwanted && !file.isDamaged() && file.end() < 2 * settings.fileBytes();
             spares.drop(file, isReusable ? 2 * settings.filesMax() - files.size() : 0);
         }
     }
@@ -192,7 +197,7 @@ final class OldFiles implements Closeable {
             part.log().rewritten(part, file.number());
             moved.add(part.log());
         }
-        logs.stream().filter(log -> !moved.contains(log)).forEach(log -> log.dropFilesBefore(file.number() + 1));
+        parts().filter(log -> !moved.contains(log)).forEach(log -> log.dropFilesBefore(file.number() + 1));
         files.headMap(file.number(), true).clear();
         files.put(file.number(), file);
         file.usedAt(nowMs);

@@ -3,17 +3,20 @@ package io.holdfast.storage.log;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records the index of the last Raft entry, batch of a journal or update of the state tables that is known to be flushed. If something up
  * to there is missing or unreadable, the log is damaged. The file {@code flushed} beside the log holds the index (8 bytes) and its CRC-32C (4 bytes). It is
- * overwritten in place and not flushed separately. After a power failure it can therefore be some seconds old or missing, but its index is
- * never too high. One thread writes.
+ * overwritten in place and not flushed separately. After a power failure it can therefore be some seconds old, but its index is
+ * never too high. It can also be missing then, unless it was {@linkplain #create created}. One thread writes.
  */
 public final class FlushedMark implements Closeable {
     private static final String NAME = "flushed";
@@ -33,27 +36,53 @@ public final class FlushedMark implements Closeable {
 
     /** The stored index; {@link #NONE} if there is none or it is unreadable. */
     public static long read(Path folder) throws IOException {
-        Path file = folder.resolve(NAME);
-        if (!Files.exists(file)) {
-            return NONE;
+        return find(folder).orElse(NONE);
+    }
+
+    /** The stored index, which can be {@link #NONE}. Empty if the file is missing, damaged or unreadable. */
+    public static OptionalLong find(Path folder) throws IOException {
+        ByteBuffer mark = ByteBuffer.allocate(BYTES + 1);
+        try (FileChannel file = FileChannel.open(fileIn(folder))) {
+            return read(file, mark) == BYTES && mark.getInt(Long.BYTES) == FrameHeader.crc(mark.slice(0, Long.BYTES))
+                    ? OptionalLong.of(mark.getLong(0))
+                    : OptionalLong.empty();
+        } catch (NoSuchFileException e) {
+            return OptionalLong.empty();
         }
-        byte[] bytes = Files.readAllBytes(file);
-        if (bytes.length != BYTES) {
-            return NONE;
+    }
+
+    private static int read(FileChannel file, ByteBuffer to) throws ClosedChannelException {
+        try {
+            return file.read(to, 0);
+        } catch (ClosedChannelException e) {
+            throw e;
+        } catch (IOException unreadable) {
+            return 0;
         }
-        ByteBuffer mark = ByteBuffer.wrap(bytes);
-        long index = mark.getLong();
-        return mark.getInt() == FrameHeader.crc(mark.slice(0, Long.BYTES)) ? index : NONE;
+    }
+
+    public static Path fileIn(Path folder) {
+        return folder.resolve(NAME);
+    }
+
+    /** Replaces a missing or damaged file, before any other use. Returns when it is on disk. From then on, a missing file is damage. */
+    public synchronized void create(long flushed) throws IOException {
+        Files.deleteIfExists(fileIn(folder));
+        write(flushed);
+        force();
     }
 
     /** Has no effect after {@link #close}. */
     public synchronized void set(long flushed) throws IOException {
-        if (closed || flushed <= index) {
-            return;
+        if (!closed && flushed > index) {
+            write(flushed);
         }
+    }
+
+    private void write(long flushed) throws IOException {
         FileChannel to = channel;
         if (to == null) {
-            to = FileChannel.open(folder.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            to = FileChannel.open(fileIn(folder), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             channel = to;
         }
         buffer.clear().putLong(flushed);

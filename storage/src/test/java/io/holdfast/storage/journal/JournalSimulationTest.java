@@ -225,6 +225,7 @@ class JournalSimulationTest {
                 model = flushed.copy();
             }
             close();
+            Files.deleteIfExists(folder.resolve("ends")); // a crash would not have written it
             open();
             flushed = model.copy();
         }

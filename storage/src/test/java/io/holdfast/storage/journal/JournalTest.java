@@ -1,5 +1,6 @@
 package io.holdfast.storage.journal;
 
+import io.holdfast.storage.log.FlushedMark;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,8 +32,13 @@ class JournalTest {
 
     private Journal open() throws IOException {
         Journal journal = Journal.open(folder, SETTINGS, Runnable::run);
-        journal.group(A).open(0, 0);
-        journal.group(B).open(0, 0);
+        try {
+            journal.group(A).open(0, 0);
+            journal.group(B).open(0, 0);
+        } catch (DamagedLogException e) {
+            journal.close();
+            throw e;
+        }
         return journal;
     }
 
@@ -98,10 +104,10 @@ class JournalTest {
         Path file = lastFile();
         byte[] all = Files.readAllBytes(file);
         for (int length = 0; length <= all.length; length++) {
+            deleteAllBut(file);
             Files.write(file, Arrays.copyOf(all, length));
             int kept = length;
             checkBatches((int) ends.stream().filter(end -> end <= kept).count());
-            deleteAllBut(file);
         }
     }
 
@@ -110,6 +116,9 @@ class JournalTest {
             for (Path file : files.filter(file -> !file.equals(kept)).toList()) {
                 Files.delete(file);
             }
+        }
+        try (FlushedMark mark = new FlushedMark(folder)) {
+            mark.create(FlushedMark.NONE); // as after a power failure
         }
     }
 
@@ -125,16 +134,16 @@ class JournalTest {
             boolean isPadding = ends.stream().anyMatch(end -> at >= end && at < JournalFile.aligned(end));
             byte[] changed = all.clone();
             changed[position] ^= 4;
+            deleteAllBut(file);
             Files.write(file, changed);
             if (isPadding) {
                 checkBatches(3);
             } else if (position >= lastBatch) {
                 checkBatches(2);
             } else {
-                assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
+                assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class).hasMessageContaining(file.toString());
                 assertThat(Files.readAllBytes(file)).isEqualTo(changed);
             }
-            deleteAllBut(file);
         }
     }
 
@@ -147,7 +156,7 @@ class JournalTest {
         }
         Path file = lastFile();
         byte[] bytes = Files.readAllBytes(file);
-        bytes[60] ^= 1;
+        bytes[125] ^= 1;
         Files.write(file, bytes);
         assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
     }
@@ -163,8 +172,13 @@ class JournalTest {
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), ends.get(1)));
         assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
 
-        Files.delete(file);
-        assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class);
+        deleteAllBut(folder.resolve("nothing"));
+        try (FlushedMark mark = new FlushedMark(folder)) {
+            mark.set(2);
+        }
+        try (Journal journal = Journal.open(folder, SETTINGS, Runnable::run)) {
+            assertThat(journal.groups()).as("their replicas notice that").isEmpty();
+        }
     }
 
     @Test
@@ -227,6 +241,7 @@ class JournalTest {
         Path file = lastFile();
         byte[] torn = Files.readAllBytes(file);
         assertThat(ByteBuffer.wrap(torn).getInt(JournalFile.ALIGNMENT)).isEqualTo(Batch.MAGIC);
+        deleteAllBut(file);
         Files.write(file, Arrays.copyOf(torn, torn.length - 1));
         checkBatches(0);
     }
@@ -261,7 +276,7 @@ class JournalTest {
             assertThat(entries(journal, A)).containsExactly("needed");
         }
         try (var files = Files.list(folder)) {
-            assertThat(files.count()).isLessThanOrEqualTo(8);
+            assertThat(files.filter(file -> !file.endsWith("ends"))).hasSizeLessThanOrEqualTo(8);
         }
         try (Journal journal = Journal.open(folder, small, Runnable::run)) {
             journal.group(A).open(0, 0);

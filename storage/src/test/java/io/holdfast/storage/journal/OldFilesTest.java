@@ -1,5 +1,7 @@
 package io.holdfast.storage.journal;
 
+import java.util.TreeMap;
+import java.util.OptionalLong;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,7 +43,7 @@ class OldFilesTest {
     void open() throws IOException {
         JournalSettings settings = new JournalSettings(
                 FILE_BYTES, prepareAfterBytes, FILES, 0, 100_000, Duration.ofSeconds(RETENTION_SECONDS), () -> nowMs);
-        journal = Journal.open(folder, settings, new FileWorker(Runnable::run, () -> disk.freeBytes()));
+        journal = Journal.open(folder, settings, new FileWorker(Runnable::run, () -> disk.freeBytes()), true);
         for (UUID group : List.of(A, B)) {
             GroupLog log = journal.group(group);
             log.open(Math.max(0, log.start()), 1);
@@ -295,7 +297,7 @@ class OldFilesTest {
 
         assertThat(guard).exists();
         try (JournalFile first = JournalFile.open(guard, guard)) {
-            assertThatThrownBy(() -> new JournalRecovery(List.of(first), journal).run(-1))
+            assertThatThrownBy(() -> new JournalRecovery(folder, new TreeMap<>(Map.of(0L, first)), null, new LogReplay(journal, true)).run(OptionalLong.empty()))
                     .hasMessageContaining("a newer version has written it");
         }
         Files.delete(obstacle);
