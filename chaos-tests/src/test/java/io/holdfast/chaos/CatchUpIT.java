@@ -128,7 +128,7 @@ class CatchUpIT extends FreshTopic {
 
         cluster.restart(2);
 
-        assertThat(raft.resolve("journal-damaged")).isDirectory();
+        assertThat(cluster.metric(2, "holdfast_journal_damaged_files")).isPositive();
         produce(100, 150);
         List<Long> ends = ends();
         assertThat(ends.stream().mapToLong(end -> end).sum()).isEqualTo(150);

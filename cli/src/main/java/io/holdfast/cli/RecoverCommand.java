@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Continues partitions that have lost most of their replicas for good, from the best survivor. Shows what may be lost, and asks first.",
+            "Continues partitions that have lost most of their replicas for good, from the best survivor. Without --lost, it repairs the partitions that damaged files have stopped, also on a single node. Shows what may be lost, and asks first.",
             "",
             "If the metadata have lost their majority too, run holdfast node recover first. If you interrupt the command, the recovery continues: run it again to follow it.",
             "",
@@ -29,7 +29,6 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--lost",
-            required = true,
             split = ",",
             paramLabel = "NODE",
             description = "Ids of the nodes whose data are lost. They may run again with empty disks.")

@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import io.holdfast.node.admin.LosslessRecoveries;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.admin.AdminServices;
@@ -116,6 +117,11 @@ final class NodeServices {
                 "recovery",
                 new RepeatedTask(
                         recovery::tick, recovery::isNeeded, RecoverySteps.TICK_MS, threads.movers, threads.timer));
+        LosslessRecoveries lossless = new LosslessRecoveries(
+                state, () -> groups.metadata.group().isReadyLeader(), groups.metadataClient, base.channels);
+        steps.started(
+                "lossless recoveries",
+                new RepeatedTask(lossless::tick, LosslessRecoveries.TICK_MS, threads.deleters, threads.timer));
         UserOperations.add(node);
         ConsumerGroupServices consumerGroups =
                 steps.started("consumer groups", new ConsumerGroupServices(node, transactions));

@@ -283,8 +283,7 @@ final class ClusterExamination {
         if (!damaged.isEmpty()) {
             findings.problem(
                     damaged.size() + " replicas are damaged: " + names(damaged),
-                    "other replicas serve, and the cluster replaces damaged ones if it can; check the disks of these"
-                            + " nodes");
+                    "check the disks of these nodes; the cluster replaces a damaged replica if an intact one has all records");
         }
         List<String> beyondRepair = hasIntact.entrySet().stream()
                 .filter(partition -> !partition.getValue())
@@ -294,7 +293,7 @@ final class ClusterExamination {
             findings.problem(
                     beyondRepair.size() + " partitions have no intact replica on a node that answers: "
                             + names(beyondRepair),
-                    "start the nodes that are down; otherwise restore a backup, or trim the damaged records and restart the nodes."
+                    "start the nodes that are down; otherwise run holdfast cluster recover, which shows what may be lost and asks first, or restore a backup."
                             + " Until then these partitions cannot move");
         }
     }

@@ -142,7 +142,7 @@ final class HealthExamination {
     private String recovery(List<Replication> groups) {
         Set<Integer> lost = nodes(groups, State.DOWN, State.EMPTY);
         if (lost.isEmpty()) {
-            return "repair the damaged replicas, or restore a backup: see \"Data is damaged\" in docs/operate/repair.md";
+            return "if the cluster has not repaired this within a minute, it cannot prove that a replica is complete: run holdfast cluster recover, which shows what may be lost and asks first (docs/operate/repair.md)";
         }
         Set<Integer> down = nodes(groups, State.DOWN);
         String first = groups.get(0).condition() == Condition.MAJORITY_LOST || down.isEmpty()

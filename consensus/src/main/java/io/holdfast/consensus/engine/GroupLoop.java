@@ -163,7 +163,7 @@ final class GroupLoop implements Closeable {
                 }
             } catch (ExecutionException e) {
                 Throwable cause = FutureFailures.of(e);
-                throw new IOException(cause.getMessage(), cause);
+                throw cause instanceof IOException io ? io : new IOException(cause.getMessage(), cause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while waiting for the loop of the partitions");

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.engine;
 
+import com.google.common.collect.Comparators;
 import io.holdfast.consensus.engine.GroupView.FollowerView;
 import io.holdfast.consensus.engine.member.Member;
 import io.holdfast.consensus.engine.member.Members;
@@ -232,6 +233,11 @@ final class SharedGroup implements ReplicatedGroup {
     @Override
     public EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException {
         return host.readLog(group, applied, visitor);
+    }
+
+    @Override
+    public EntryId storedEnd(EntryId checkpoint) throws IOException {
+        return host.storedEnd(group, checkpoint);
     }
 
     @Override

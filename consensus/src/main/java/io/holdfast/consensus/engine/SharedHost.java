@@ -1,5 +1,7 @@
 package io.holdfast.consensus.engine;
 
+import com.google.common.collect.Comparators;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -70,7 +72,7 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
         journal.limitIndex(setup.memory().share(MemoryUse.RAFT_INDEX).bytesMax() / loops.count());
         journal.groups().forEach(id -> known.add(new GroupId(id)));
         known.stream()
-                .filter(id -> journal.group(id.uuid()).lastWithoutPayload(0) > 0)
+                .filter(id -> journal.group(id.uuid()).lacksAnyPayload())
                 .forEach(large::add);
         this.links = new NodeLinks(self, setup.clusterId(), loops.nodes(), setup.opener());
         this.loop = new GroupLoop(
@@ -199,6 +201,18 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
             }
         }
         return last;
+    }
+
+    /** See {@link ReplicatedGroup#storedEnd}. */
+    EntryId storedEnd(GroupId id, EntryId checkpoint) throws IOException {
+        if (!exists(id)) {
+            throw new DamagedLogException(journal.folder() + " has no Raft log of " + id);
+        }
+        return loop.call(() -> {
+            GroupLog log = journal.group(id.uuid());
+            log.checkEnd(checkpoint.index());
+            return Comparators.max(checkpoint, new EntryId(log.termAt(log.last()), log.last()));
+        });
     }
 
     /** Whether the log of the group has this entry. */

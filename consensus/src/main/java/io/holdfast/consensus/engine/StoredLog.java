@@ -43,6 +43,7 @@ final class StoredLog implements MemberLog {
      * @return the first of them after this index; empty if there are none
      */
     static List<Command> storedCommands(GroupLog log, long after) throws IOException {
+        log.checkContinues(Math.max(0, after)); // before the state machine cuts off the payloads that it does not expect
         List<Command> commands = new ArrayList<>();
         long last = log.lastWithoutPayload(after);
         long bytes = 0;
@@ -58,16 +59,9 @@ final class StoredLog implements MemberLog {
 
     /** The first entries that follow this one. A log that a copied checkpoint has replaced has none. */
     static List<LogEntry> entriesAfter(GroupLog log, EntryId after) throws IOException {
-        List<LogEntry> entries = new ArrayList<>();
-        if (after.index() < log.start() || after.index() >= log.last() || log.termAt(after.index()) != after.term()) {
-            return entries;
-        }
-        long bytes = 0;
-        for (long index = after.index() + 1; index <= log.last() && bytes < READ_BYTES_MAX; index++) {
-            entries.add(log.read(index));
-            bytes += log.sizeOf(index);
-        }
-        return entries;
+        boolean isReplaced = after.index() >= log.start()
+                && (after.index() >= log.last() || log.termAt(after.index()) != after.term());
+        return isReplaced && log.start() >= 0 ? List.of() : log.readAfter(Math.max(0, after.index()), READ_BYTES_MAX);
     }
 
     private interface Access<T> {

@@ -34,6 +34,12 @@ public record Recoveries(List<ForgottenTransaction> forgotten) implements Metada
     /** A recovery or a forced promotion skips at least so many offsets. */
     public static final long SKIP_MIN = 1_000_000_000;
 
+    /**
+     * The skip of a recovery whose survivor has every acknowledged entry. It leaves no gap, and changes no table. An earlier version takes it
+     * for a skip of one offset.
+     */
+    public static final long LOSSLESS = 1;
+
     private static final int FORGOTTEN_KEPT = 1_000;
 
     static Recoveries of(MetadataImageRow snapshot) {
@@ -59,6 +65,10 @@ public record Recoveries(List<ForgottenTransaction> forgotten) implements Metada
     public static long skip(MetadataImage image, TopicRow topic, long wanted) {
         boolean isMirror = Mirrors.follows(topic) && topic.getMirror().getRole() == MirrorRole.MIRROR_ROLE_FOLLOWING;
         return isMirror && image.supports(FeatureLevel.FOURTH) ? 0 : wanted;
+    }
+
+    public static boolean isLossless(PartitionAssignment partition) {
+        return partition.getRecovery().getSkip() == LOSSLESS;
     }
 
     public static boolean isUnderWay(PartitionAssignment partition) {

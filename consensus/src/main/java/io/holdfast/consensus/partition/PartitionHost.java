@@ -152,7 +152,6 @@ public final class PartitionHost {
 
     /** Opens a closed replica; see {@link ReplicatedGroup#open} for {@code peers}. One thread at a time per replica. */
     public void open(PartitionReplica replica, List<Peer> peers) throws IOException {
-        GroupId group = replica.group().group();
         replica.opening();
         try {
             PartitionMachine machine = machine(replica, replica.ends());
@@ -161,10 +160,15 @@ public final class PartitionHost {
             replica.entries().useLog(inJournal > 0 ? forJournals : forOwnFiles, inJournal);
             replica.opened(machine);
         } catch (IOException | RuntimeException e) {
-            replica.failed(e.getMessage() == null ? e.toString() : e.getMessage());
-            replica.closed(hibernatedLog(group));
+            cannotOpen(replica, e);
             throw e;
         }
+    }
+
+    /** Marks a closed replica as stopped. It still answers reads from its checkpoint. */
+    public void cannotOpen(PartitionReplica replica, Exception cause) throws IOException {
+        replica.failed(cause.getMessage() == null ? cause.toString() : cause.getMessage());
+        replica.closed(hibernatedLog(replica.group().group()));
     }
 
     PartitionMachine machine(PartitionReplica replica, LogEnds ends) throws IOException {

@@ -93,7 +93,7 @@ public final class PartitionReplica implements Replica {
         this.addressOf = addressOf;
         this.clockMs = clockMs;
         this.activator = activator;
-        this.writes = new ReplicaWrites(this, activator, resources);
+        this.writes = new ReplicaWrites(this, activator, resources, components.topics());
         this.barriers = new ReadBarriers(group, addressOf);
         this.components = components.of(this);
         this.queues = find(this.components, ReplicaQueues.class);

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.consensus.metadata.Recoveries;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.compaction.Compactions;
@@ -231,6 +232,9 @@ final class PartitionState {
      * @param partition from the metadata, which may also know of a split that was lost
      */
     void recover(PartitionAssignment partition, FrameId id, PartitionLog log) throws IOException {
+        if (Recoveries.isLossless(partition)) {
+            return;
+        }
         if (partition.hasKeys()) {
             SplitCommand.Builder lostSplit = SplitCommand.newBuilder().setVersion(partition.getKeysVersion());
             apply(PartitionCommand.newBuilder().setSplit(lostSplit).build(), id, log);

@@ -1,5 +1,11 @@
 package io.holdfast.consensus.partition;
 
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.raft.GroupFailure;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.producer.ReplicaProducers;
@@ -26,6 +32,7 @@ import java.util.function.UnaryOperator;
 public final class ReplicaWrites {
     private final PartitionReplica replica;
     private final PartitionReplica.Activator activator;
+    private final LongFunction<@Nullable TopicRow> topics;
     private final EntryEncoder encoder;
     private final EntryBatcher entries;
     private final AppendLimits limits = new AppendLimits();
@@ -45,7 +52,9 @@ public final class ReplicaWrites {
             MemoryShare partitionBudget,
             MemoryShare nodeBudget) {}
 
-    ReplicaWrites(PartitionReplica replica, PartitionReplica.Activator activator, Resources resources) {
+    /** @param topics finds a topic in the metadata of the node, by its id */
+    ReplicaWrites(PartitionReplica replica, PartitionReplica.Activator activator, Resources resources, LongFunction<@Nullable TopicRow> topics) {
+        this.topics = topics;
         this.replica = replica;
         this.activator = activator;
         this.encoder = resources.encoder;
@@ -53,13 +62,29 @@ public final class ReplicaWrites {
                 entry -> {
                     replica.use();
                     rhythm.used(System.nanoTime());
-                    return propose(entry);
+                    return awaitsSecondCopy() ? refusedAlone() : propose(entry);
                 },
                 resources.pacing,
                 resources.entryBytesMax,
                 resources.partitionBudget,
                 resources.nodeBudget,
                 resources.encoder);
+    }
+
+    /** Only an operator may accept that acknowledged writes are on one disk. */
+    private boolean awaitsSecondCopy() {
+        GroupId id = replica.group().group();
+        TopicRow topic = topics.apply(id.topicId());
+        return topic != null
+                && topic.getReplicas() > 1
+                && id.partition() < topic.getAssignmentsCount()
+                && Recoveries.isLossless(topic.getAssignments(id.partition()))
+                && replica.group().members().size() == 1;
+    }
+
+    private CompletableFuture<PartitionReply> refusedAlone() {
+        return CompletableFuture.failedFuture(replica.refusal(new GroupFailure(
+                GroupFailure.Reason.UNAVAILABLE, false, "its only intact replica is being copied to another node")));
     }
 
     // ---- appends

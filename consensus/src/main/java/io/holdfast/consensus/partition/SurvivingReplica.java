@@ -1,5 +1,7 @@
 package io.holdfast.consensus.partition;
 
+import com.google.common.collect.Comparators;
+import org.jspecify.annotations.Nullable;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
@@ -31,12 +33,13 @@ public final class SurvivingReplica {
     private final ReplicatedGroup group;
 
     /**
-     * Where the replica ends with all entries of its Raft log.
+     * Where the replica ends with all entries of its Raft log, up to the first damaged one.
      *
      * @param offset too high if some of the batches or commands that are not applied yet are duplicates, or will be refused
      * @param appendMs of the last record; 0 if there is none
+     * @param damage why the entries end here; null if the log is whole
      */
-    public record End(EntryId entry, long offset, long appendMs) {}
+    public record End(EntryId entry, long offset, long appendMs, @Nullable String damage) {}
 
     public SurvivingReplica(PartitionHost partitions, PartitionReplica replica) {
         this.partitions = partitions;
@@ -49,11 +52,17 @@ public final class SurvivingReplica {
         EntryId applied = open == null ? checkpointed() : open.lastApplied();
         long appliedOffset = replica.ask(machine -> machine.log().nextOffset(), HibernatedLog::nextOffset);
         Appends rest = new Appends(appliedOffset);
-        EntryId last = group.readLog(applied, rest);
+        IntactEntries read = IntactEntries.visit(group, applied, rest);
         return new End(
-                last.index() < 0 ? EntryId.NONE : last,
+                read.last().index() < 0 ? EntryId.NONE : read.last(),
                 rest.endOffset,
-                rest.lastMs != 0 ? rest.lastMs : lastAppendMs(appliedOffset));
+                rest.lastMs != 0 ? rest.lastMs : lastAppendMs(appliedOffset),
+                read.damage());
+    }
+
+    /** See {@link ReplicatedGroup#storedEnd}. */
+    public EntryId storedEnd() throws IOException {
+        return Comparators.max(EntryId.NONE, group.storedEnd(checkpointed()));
     }
 
     private EntryId checkpointed() throws IOException {
@@ -98,7 +107,7 @@ public final class SurvivingReplica {
         if (checkpointed().term() < term) {
             offline(machine -> {
                 // A follower can have acknowledged entries without knowing that they are committed.
-                EntryId last = group.readLog(machine.lastApplied(), machine::apply);
+                EntryId last = IntactEntries.visit(group, machine.lastApplied(), machine::apply).last();
                 machine.recover(partition, new EntryId(term, last.index() + SKIPPED_ENTRIES));
             });
         }
@@ -128,7 +137,7 @@ public final class SurvivingReplica {
     private record LogWithoutGroup(ReplicatedGroup group, EntryId checkpoint) implements EntryLog {
         @Override
         public void forEachAfter(long checkpointIndex, Visitor visitor) throws IOException {
-            group.readLog(checkpoint, visitor);
+            IntactEntries.visit(group, checkpoint, visitor);
         }
 
         @Override

@@ -150,6 +150,11 @@ public final class MovableGroup implements ReplicatedGroup {
     }
 
     @Override
+    public EntryId storedEnd(EntryId checkpoint) throws IOException {
+        return current.storedEnd(checkpoint);
+    }
+
+    @Override
     public CompletableFuture<Void> readBarrier() {
         return current.readBarrier();
     }

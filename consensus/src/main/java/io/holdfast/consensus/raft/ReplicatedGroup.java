@@ -1,5 +1,6 @@
 package io.holdfast.consensus.raft;
 
+import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -124,8 +125,17 @@ public interface ReplicatedGroup {
      * closed. If it is open and its log changes meanwhile, the call can fail.
      *
      * @return the last entry of the log; {@code applied} if there is no later one
+     * @throws DamagedLogException after the entries before the damage
      */
     EntryId readLog(EntryId applied, EntryLog.Visitor visitor) throws IOException;
+
+    /**
+     * The last entry that a closed replica has stored, even if entries before it are damaged. Blocks.
+     *
+     * @param checkpoint the last entry of its checkpoint, which is the result if the log has no later one
+     * @throws DamagedLogException if the replica may have stored further entries
+     */
+    EntryId storedEnd(EntryId checkpoint) throws IOException;
 
     // ---- members
 

@@ -232,7 +232,7 @@ class JournalRaftLogTest {
 
         start();
 
-        assertThatThrownBy(() -> other.open(host)).hasMessageContaining("the journal has lost the Raft log");
+        assertThatThrownBy(() -> other.open(host)).hasMessageContaining(folder.resolve("journal").toString());
         one.open(host);
         one.assertWhole();
     }
@@ -256,28 +256,9 @@ class JournalRaftLogTest {
 
         start();
 
-        assertThatThrownBy(() -> other.open(host)).hasMessageContaining("but the last checkpoint has only");
+        assertThatThrownBy(() -> other.open(host)).hasMessageContaining("lacks entries that no checkpoint has");
         one.open(host);
         one.assertWhole();
-    }
-
-    /** The operator of a partition without another replica gives up the entries after the checkpoint. */
-    @Test
-    void shouldContinueAtTheCheckpointIfTheMarkerIsDeletedAfterDamage() throws Exception {
-        hibernate(one);
-        one.open(host);
-        one.append(1, 3, 2, -1);
-        stop();
-        damageFirstFile();
-        start();
-        stop();
-
-        DurableDirectory.deleteTree(folder.resolve("journal"));
-        Files.delete(files("needs-journal").get(0));
-        start();
-        one.open(host);
-
-        assertThat(one.log().getNextIndex()).isEqualTo(3);
     }
 
     @Test
@@ -352,7 +333,7 @@ class JournalRaftLogTest {
     private void damageFirstFile() throws IOException {
         Path file = files(".journal").get(0);
         String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
-        Files.writeString(file, bytes.replaceFirst("xxxxxxxx", "xxxxyxxx"), StandardCharsets.ISO_8859_1);
+        Files.writeString(file, bytes.replace("xxxxxxxx", "xxxxyxxx"), StandardCharsets.ISO_8859_1);
     }
 
     private List<Path> files(String partOfName) throws IOException {

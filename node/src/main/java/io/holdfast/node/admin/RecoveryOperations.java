@@ -91,9 +91,6 @@ final class RecoveryOperations {
     }
 
     private static void check(PlanRecoveryRequest request) {
-        if (request.getLostNodesCount() == 0) {
-            throw Refusal.invalid("name the nodes whose data are lost");
-        }
         if (request.getSkip() != 0 && (request.getSkip() < Recoveries.SKIP_MIN || request.getSkip() > SKIP_MAX)) {
             throw Refusal.invalid("skip from " + Recoveries.SKIP_MIN + " to " + SKIP_MAX + " offsets");
         }
@@ -130,7 +127,7 @@ final class RecoveryOperations {
                     .setMetadataVersion(image.version())
                     .build();
             return call(context, row, stub -> stub.listSurvivors(request))
-                    .thenApply(listed -> Optional.of(new RecoveryPlanner.Answer(row, listed.getReplicasList())));
+                    .thenApply(listed -> Optional.of(new RecoveryPlanner.Answer(row, RecoveryPlanner.all(listed))));
         });
     }
 

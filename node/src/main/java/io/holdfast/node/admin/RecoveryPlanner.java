@@ -1,5 +1,8 @@
 package io.holdfast.node.admin;
 
+import java.util.ArrayList;
+import java.util.stream.Stream;
+import io.holdfast.internal.v1.ListSurvivorsResponse;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.hash.Hasher;
@@ -35,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the partitions that have lost their majority, from the answers of the nodes. A pure function of its constructor's arguments. */
 final class RecoveryPlanner {
+    private static final int DAMAGE_SHOWN = 20;
 
     private final MetadataImage image;
     private final PlanRecoveryRequest request;
@@ -46,6 +50,7 @@ final class RecoveryPlanner {
     private final Set<String> lost = new TreeSet<>();
 
     private final Set<String> obstacles = new LinkedHashSet<>();
+    private final List<String> damage = new ArrayList<>();
     private final PlanRecoveryResponse.Builder plan = PlanRecoveryResponse.newBuilder();
     private final BeginRecoveryCommand.Builder command = BeginRecoveryCommand.newBuilder();
 
@@ -81,6 +86,15 @@ final class RecoveryPlanner {
             addWarnings();
             checkVersions();
         }
+    }
+
+    static List<ListedSurvivor> all(ListSurvivorsResponse listed) {
+        return Stream.concat(listed.getReplicasList().stream(), listed.getStoppedList().stream())
+                .toList();
+    }
+
+    static boolean isStopped(ListedSurvivor replica) {
+        return !replica.getStoppedBy().isEmpty();
     }
 
     PlanRecoveryResponse plan() {
@@ -142,6 +156,7 @@ final class RecoveryPlanner {
                 .forEach(one -> noteIfLost(new Peer(one.getNodeId(), one.getIncarnation(), "").name()));
         List<ListedSurvivor> replicas = survivors.get(MetadataImage.group(topic, p));
         ListedSurvivor best = replicas.stream()
+                .filter(one -> !one.getIsUnusable())
                 .max(Comparator.comparing(ListedSurvivor::getSurvivor, Recoveries.BY_COMPLETENESS))
                 .orElse(null);
         if (needsRecovery(partition, best, replicas)) {
@@ -150,6 +165,10 @@ final class RecoveryPlanner {
                     .forEach(node -> obstacles.add("start node " + node
                             + ", or name it as lost: it does not answer, and may have the newest records"));
             add(topic, p, best);
+            replicas.stream()
+                    .filter(RecoveryPlanner::isStopped)
+                    .forEach(one -> damage.add("The replica of " + topic.getName() + "/" + p + " on node "
+                            + one.getSurvivor().getNodeId() + " is damaged: " + one.getStoppedBy()));
         }
     }
 
@@ -163,9 +182,9 @@ final class RecoveryPlanner {
                 && best.getVoterSetsList().stream()
                         .anyMatch(voters -> !Collections.disjoint(voters.getNamesList(), lost));
         // A survivor that lags may not know the lost voters.
-        if (!hasLostVoter
-                && (Collections.disjoint(Recoveries.holders(partition), named)
-                        || replicas.stream().anyMatch(ListedSurvivor::getKnowsLeader))) {
+        boolean hasLostReplica = !Collections.disjoint(Recoveries.holders(partition), named)
+                || replicas.stream().anyMatch(RecoveryPlanner::isStopped);
+        if (!hasLostVoter && (!hasLostReplica || hasLeader(replicas))) {
             return false;
         }
         return best == null
@@ -173,13 +192,18 @@ final class RecoveryPlanner {
                         .anyMatch(voters -> 2 * votes(voters, replicas) <= voters.getNamesCount());
     }
 
+    /** A stopped replica can still name the last leader that it knew. */
+    static boolean hasLeader(List<ListedSurvivor> replicas) {
+        return replicas.stream().anyMatch(one -> one.getKnowsLeader() && !isStopped(one));
+    }
+
     /** How many of the voters can vote, now or when their nodes return. */
     private long votes(VoterSet voters, List<ListedSurvivor> replicas) {
         Set<Integer> usable = replicas.stream()
-                .filter(one -> !one.getIsSealed())
+                .filter(one -> !one.getIsSealed() && !isStopped(one))
                 .map(one -> one.getSurvivor().getNodeId())
                 .collect(Collectors.toSet());
-        boolean mayHaveGrown = replicas.stream().anyMatch(ListedSurvivor::getKnowsLeader); // between the answers
+        boolean mayHaveGrown = hasLeader(replicas); // between the answers
         return voters.getNamesList().stream()
                 .filter(peer -> isAway(Peer.nodeIdOf(peer))
                         || (runs(peer) && (mayHaveGrown || usable.contains(Peer.nodeIdOf(peer)))))
@@ -237,11 +261,17 @@ final class RecoveryPlanner {
     }
 
     private void addWarnings() {
+        damage.stream().limit(DAMAGE_SHOWN).forEach(plan::addWarnings);
+        if (damage.size() > DAMAGE_SHOWN) {
+            plan.addWarnings((damage.size() - DAMAGE_SHOWN) + " more replicas are damaged.");
+        }
         plan.addWarnings("Records after the last offset of a survivor are lost, also acknowledged ones.")
                 .addWarnings(
                         "Settlements, committed offsets, sessions and retained messages go back to what the survivor has. Consumers can get records again.")
-                .addWarnings("Transactions whose decision is lost are aborted. The last transactions can be partial.")
-                .addWarnings("Nodes " + named + " can never return with their lost data directories.");
+                .addWarnings("Transactions whose decision is lost are aborted. The last transactions can be partial.");
+        if (!named.isEmpty()) {
+            plan.addWarnings("Nodes " + named + " can never return with their lost data directories.");
+        }
     }
 
     private void checkVersions() {

@@ -1,5 +1,9 @@
 package io.holdfast.node.admin;
 
+import java.util.Collection;
+import java.util.Objects;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.ListSurvivorsRequest;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -44,7 +48,7 @@ public final class RecoveryServices {
                                 (context, request) -> opened.thenCompose(ok ->
                                                 node.metadata().applied(request.getMetadataVersion(), context.left()))
                                         .thenApplyAsync(
-                                                ok -> survivors(node.state(), replicas, request.getMetadataVersion()),
+                                                ok -> survivors(node.state(), replicas, request),
                                                 workers))
                         .unary(
                                 RecoveryNodeServiceGrpc.getAbortForgottenMethod(),
@@ -53,19 +57,34 @@ public final class RecoveryServices {
                         .build());
     }
 
-    private static ListSurvivorsResponse survivors(ClusterState state, ReplicaRecoveries replicas, long version) {
+    private static ListSurvivorsResponse survivors(ClusterState state, ReplicaRecoveries replicas, ListSurvivorsRequest request) {
         state.image().topics().values().stream()
-                .filter(topic -> topic.getVersion() <= version)
+                .filter(topic -> topic.getVersion() <= request.getMetadataVersion())
                 .forEach(topic -> checkAdded(state, topic));
         ListSurvivorsResponse.Builder response = ListSurvivorsResponse.newBuilder();
         try {
-            for (PartitionReplica replica : state.replicas().values()) {
-                replicas.describe(replica).ifPresent(response::addReplicas);
+            for (PartitionReplica replica : asked(state, request)) {
+                replicas.describe(replica).ifPresent(one -> {
+                    if (one.getStoppedBy().isEmpty()) {
+                        response.addReplicas(one);
+                    } else {
+                        response.addStopped(one);
+                    }
+                });
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return response.build();
+    }
+
+    private static Collection<PartitionReplica> asked(ClusterState state, ListSurvivorsRequest request) {
+        return request.getPartitionsCount() == 0
+                ? state.replicas().values()
+                : request.getPartitionsList().stream()
+                        .map(name -> state.replica(GroupId.ofPartition(name.getTopicId(), name.getPartition())))
+                        .filter(Objects::nonNull)
+                        .toList();
     }
 
     /** The replicas of a new topic are added a moment after the metadata name them. They must not look lost. */

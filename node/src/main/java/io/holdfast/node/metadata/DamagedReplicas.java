@@ -63,6 +63,14 @@ public final class DamagedReplicas {
         return nodes(group, stoppedElsewhere, isStoppedHere(group));
     }
 
+    /** The groups with a damaged replica that has stopped, on any node. */
+    public Set<GroupId> stoppedGroups() {
+        Set<GroupId> groups = new HashSet<>(here.keySet());
+        groups.removeIf(hasStopped.negate());
+        stoppedElsewhere.values().forEach(groups::addAll);
+        return groups;
+    }
+
     private Set<Integer> nodes(GroupId group, Map<Integer, Set<GroupId>> reports, boolean isHere) {
         Set<Integer> nodes = new HashSet<>();
         reports.forEach((node, groups) -> {

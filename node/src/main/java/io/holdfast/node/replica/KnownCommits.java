@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers over a restart how far the replicas had applied their logs. Raft stores no commit index, so a replica that finds no leader
- * would stay at its last checkpoint. Only reads from any replica depend on it. It has a thread of its own, because the disk can block.
+ * would stay at its last checkpoint. The entries are also {@link LogWitnesses}. It has a thread of its own, because the disk can block.
  */
 public final class KnownCommits implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(KnownCommits.class);
@@ -46,14 +46,24 @@ public final class KnownCommits implements Closeable {
     private Map<GroupId, EntryId> stored = Map.of();
     private long rounds;
 
-    /** The node must have added the replicas that it had before. */
-    public KnownCommits(Path path, ClusterState state, MetadataReplica metadata) throws IOException {
+    /** The node must have added the replicas that it had before, and not have opened them. */
+    public KnownCommits(Path path, ClusterState state, MetadataReplica metadata, LogWitnesses witnesses) {
         this.file = new CommitFile(path, metadata.self().incarnation());
         this.state = state;
         this.metadata = metadata;
-        this.earlier = file.read();
+        this.earlier = read(file);
+        witnesses.appliedBeforeStart(earlier, path);
         state.replaying().addAll(earlier.keySet());
         thread.scheduleWithFixedDelay(() -> round(false), ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private static Map<GroupId, EntryId> read(CommitFile file) {
+        try {
+            return file.read();
+        } catch (IOException e) {
+            LOG.warn("check the disk: the node starts without {}, which it cannot read: {}", file.path(), e.toString());
+            return new HashMap<>();
+        }
     }
 
     private void round(boolean isLast) {
@@ -72,7 +82,7 @@ public final class KnownCommits implements Closeable {
         }
     }
 
-    /** Returns whether the entry is applied, or cannot be: the log can lose its unflushed end. */
+    /** Returns whether the entry is applied, or cannot be: a log of the shared engine can lose its unflushed end. */
     private boolean recall(GroupId id, EntryId committed) {
         PartitionReplica replica = state.replica(id);
         if (id.isPartition() && replica == null) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.replica;
 
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.Engines;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -54,6 +55,7 @@ public final class LocalReplicas {
     private final ClusterState state;
     private final PartitionReplica.Activator activator;
     private final int openMax;
+    private final LogWitnesses witnesses;
     private final Map<GroupId, Long> failedOpens = new ConcurrentHashMap<>();
     /** The hand-over for which a replica is sealed; see {@link ReplicaSeals}. Changed under the replica's monitor. */
     private final Map<GroupId, Long> seals = new ConcurrentHashMap<>();
@@ -81,11 +83,16 @@ public final class LocalReplicas {
         this.state = state;
         this.openMax = openMax;
         this.activator = activator;
+        this.witnesses = new LogWitnesses(hosts, partitions, identity);
     }
 
     /** Whether all replicas have one Raft log. Their elections then share flushes and messages. */
     public boolean shareLog() {
         return hosts.isAllShared();
+    }
+
+    public LogWitnesses witnesses() {
+        return witnesses;
     }
 
     Map<GroupId, Long> seals() {
@@ -208,7 +215,7 @@ public final class LocalReplicas {
         if (recoverySeals.containsKey(replica.group().group())) {
             throw Refusal.later(
                     ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "try again when holdfast cluster recover has ended: the partition has lost its majority",
+                    "try again when its recovery has ended: the partition has lost its majority",
                     RETRY_AFTER);
         }
         if (!replica.isOpen() && !replica.hasSharedLog() && !hasRoomOnRatis(forPeer)) {
@@ -242,6 +249,7 @@ public final class LocalReplicas {
                 throw new IOException("this node does not know its topic"); // it was just deleted, which is no damage
             }
             try {
+                checkLog(replica);
                 ReplicaRow row = rowToOpenWith(image, group, engineOf(replica));
                 partitions.open(replica, peers(row.getPeersList()));
                 state.opened(replica);
@@ -261,6 +269,15 @@ public final class LocalReplicas {
         }
     }
 
+    private void checkLog(PartitionReplica replica) throws IOException {
+        try {
+            witnesses.check(replica);
+        } catch (DamagedLogException e) {
+            partitions.cannotOpen(replica, e);
+            throw e;
+        }
+    }
+
     /**
      * The peers with which to open the replica. They are stored, so that a restart uses the same ones. The row no longer marks the replica
      * as hibernated.
@@ -272,8 +289,6 @@ public final class LocalReplicas {
             List<Peer> peers = image.openingPeers(topic, group.partition(), self());
             row = hosts.withEngine(NodeIdentity.unopenedReplica(peers), engine);
             identity.storeReplica(group, row);
-        } else if (row.getOpened() && !hosts.use(group, engine).exists(group)) {
-            throw new IOException("its Raft log and votes are missing");
         } else if (row.hasHibernation()) {
             row = row.toBuilder().clearHibernation().build();
             identity.storeReplica(group, row);
@@ -370,6 +385,12 @@ public final class LocalReplicas {
         }
     }
 
+    /** A recovery has left out the damaged parts of this replica. */
+    void repaired(GroupId group) {
+        failedOpens.remove(group);
+        state.damaged().remove(group);
+    }
+
     /** Opens a replica that was open before. A failure is logged, and shown as damage. */
     void reopen(PartitionReplica replica) {
         try {
@@ -412,6 +433,7 @@ public final class LocalReplicas {
                         && state.image().topic(group.topicId()) != null;
                 state.removeReplica(group);
                 failedOpens.remove(group);
+                witnesses.forget(group);
                 seals.remove(group);
                 partitions.delete(replica, damaged);
                 hosts.deleteOutside(group, engineOf(replica));

@@ -1,5 +1,7 @@
 package io.holdfast.node.replica;
 
+import java.util.Map;
+import com.google.common.collect.MapMaker;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.partition.PartitionHost;
@@ -37,6 +39,14 @@ public final class ReplicaRecoveries {
     private final PartitionHost partitions;
     private final NodeIdentity identity;
     private final ClusterState state;
+    private final Map<PartitionReplica, Verified> verified = new MapMaker().weakKeys().makeMap();
+
+    /** The files of a sealed replica, apart from the entries after damage of its Raft log. */
+    private enum Verified {
+        INTACT,
+        DAMAGED,
+        UNUSABLE
+    }
 
     public ReplicaRecoveries(
             LocalReplicas replicas,
@@ -51,16 +61,16 @@ public final class ReplicaRecoveries {
         this.state = state;
     }
 
-    /** Empty if the partition cannot continue from this replica: it has stopped, or waits for its first copy. Changes nothing. */
+    /** Empty if the replica waits for its first copy, or is no part of its group any more. Changes nothing. */
     public Optional<ListedSurvivor> describe(PartitionReplica replica) throws IOException {
         ReplicatedGroup handle = replica.group();
         GroupId group = handle.group();
         synchronized (replica) {
-            if (state.replica(group) != replica || replica.damage() != null || replicas.isLeftBehind(replica)) {
+            if (state.replica(group) != replica || replicas.isLeftBehind(replica)) {
                 return Optional.empty();
             }
             SurvivingReplica.End end = end(replica);
-            if (end == null || (end.entry().index() == 0 && !replicas.votes(handle))) {
+            if (end.entry().index() == 0 && !replicas.votes(handle)) {
                 return Optional.empty();
             }
             ListedSurvivor.Builder listed = ListedSurvivor.newBuilder()
@@ -70,30 +80,60 @@ public final class ReplicaRecoveries {
                     .setLastAppendMs(end.appendMs())
                     .setKnowsLeader(handle.leaderNode() != 0)
                     .setIsSealed(replicas.recoverySeals().containsKey(group))
-                    .setSurvivor(Survivor.newBuilder()
+                    .setIsUnusable(verified.get(replica) == Verified.UNUSABLE);
+            handle.voterSets().forEach(names -> listed.addVoterSetsBuilder().addAllNames(names));
+            addDamage(replica, replica.damage() != null ? replica.damage() : end.damage(), listed);
+            return Optional.of(listed.setSurvivor(Survivor.newBuilder()
                             .setNodeId(state.nodeId())
                             .setIncarnation(identity.self().getIncarnation())
                             .setLastTerm(end.entry().term())
                             .setLastIndex(end.entry().index())
                             .setEndOffset(end.offset())
-                            .setIsDamaged(state.damaged().here().containsKey(group)));
-            handle.voterSets().forEach(names -> listed.addVoterSetsBuilder().addAllNames(names));
-            return Optional.of(listed.build());
+                            .setIsDamaged(hasDamagedRecords(replica, !listed.getStoppedBy().isEmpty())))
+                    .build());
         }
     }
 
-    /** Null if the Raft log is damaged. */
-    private SurvivingReplica.@Nullable End end(PartitionReplica replica) throws IOException {
+    /** Until its files are verified, a stopped replica is taken to have only a damaged Raft log. */
+    private boolean hasDamagedRecords(PartitionReplica replica, boolean isStopped) {
+        Verified known = verified.get(replica);
+        return known == null ? !isStopped && isReported(replica) : known != Verified.INTACT;
+    }
+
+    private boolean isReported(PartitionReplica replica) {
+        return state.damaged().here().containsKey(replica.group().group());
+    }
+
+    private SurvivingReplica.End end(PartitionReplica replica) throws IOException {
+        boolean isWorking = replica.isOpen() && replica.damage() == null;
         try {
-            return new SurvivingReplica(partitions, replica).end();
+            SurvivingReplica.End end = new SurvivingReplica(partitions, replica).end();
+            if (!isWorking || end.damage() == null) {
+                return end;
+            }
         } catch (IOException | IllegalStateException e) {
-            if (replica.isOpen()) { // the log of a working group changes while it is read
-                return new SurvivingReplica.End(replica.group().logEnd(), replica.highWatermark(), 0);
+            if (!isWorking && !(e instanceof DamagedLogException) && !(e instanceof IllegalStateException)) {
+                throw e;
             }
-            if (e instanceof DamagedLogException || e instanceof IllegalStateException) {
-                return null;
+        }
+        // The log of a working group changes while it is read.
+        return new SurvivingReplica.End(
+                replica.group().logEnd(), replica.highWatermark(), 0, isWorking ? null : "its files cannot be read");
+    }
+
+    /** @param damage that is known to stop the replica; null if there is none */
+    private void addDamage(PartitionReplica replica, @Nullable String damage, ListedSurvivor.Builder to)
+            throws IOException {
+        try {
+            if (!replica.isOpen()) {
+                replicas.witnesses().check(replica);
             }
-            throw e;
+            if (damage != null) {
+                to.setStoredEnd(LocalReplicas.lastEntry(new SurvivingReplica(partitions, replica).storedEnd()))
+                        .setStoppedBy(damage);
+            }
+        } catch (DamagedLogException endIsUnknown) {
+            to.setStoppedBy(damage != null ? damage : String.valueOf(endIsUnknown.getMessage()));
         }
     }
 
@@ -148,14 +188,22 @@ public final class ReplicaRecoveries {
                 if (state.replica(group) != replica) {
                     return Optional.empty();
                 }
+                verified.put(replica, Verified.UNUSABLE);
                 new SurvivingReplica(partitions, replica).checkOpens();
+                verified.put(replica, Verified.DAMAGED);
             }
             replica.log().verify(true); // it can take hours, for which a plan must not wait
+            verified.put(replica, Verified.INTACT);
         } catch (DamagedLogException | IllegalStateException e) {
             LOG.error("the surviving replica of {} is damaged: {}", group, e.getMessage());
             state.damaged().add(group, String.valueOf(e.getMessage()));
         }
-        return describe(replica).map(ListedSurvivor::getSurvivor);
+        PartitionAssignment partition = state.image().partition(group);
+        // If the intact replica has failed meanwhile, only an operator may choose another one.
+        boolean mustBeIntact = partition != null && Recoveries.isLossless(partition);
+        return describe(replica)
+                .filter(one -> mustBeIntact ? one.getStoppedBy().isEmpty() && !isReported(replica) : !one.getIsUnusable())
+                .map(ListedSurvivor::getSurvivor);
     }
 
     /**
@@ -183,11 +231,13 @@ public final class ReplicaRecoveries {
                             .setRecoveredBy(recovery.getId())
                             .build());
             replicas.recoverySeals().remove(group);
-            if (recovery.hasEmptyOn()) {
-                state.damaged().remove(group);
-            }
-            LOG.warn("{} has lost its majority, and continues on this node at offset {}", group, recovery.getOffset());
+            verified.remove(replica);
+            replicas.repaired(group);
+            LOG.warn("{} has lost its majority, and continues on this node at offset {}", group, Recoveries.isLossless(partition) ? recovery.getSurvivor().getEndOffset() : recovery.getOffset());
         }
         replica.activate();
+        if (recovery.getSurvivor().getIsDamaged()) {
+            replica.log().verify(true); // reports the damage that stays
+        }
     }
 }

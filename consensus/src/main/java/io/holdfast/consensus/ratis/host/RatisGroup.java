@@ -261,6 +261,11 @@ final class RatisGroup implements ReplicatedGroup {
     }
 
     @Override
+    public EntryId storedEnd(EntryId checkpoint) throws IOException {
+        return host.store(group).end(checkpoint);
+    }
+
+    @Override
     public CompletableFuture<Void> readBarrier() {
         RaftServer.Division open = division;
         if (open == null) {

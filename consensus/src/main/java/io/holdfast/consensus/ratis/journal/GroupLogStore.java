@@ -1,5 +1,7 @@
 package io.holdfast.consensus.ratis.journal;
 
+import com.google.common.collect.Comparators;
+import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
@@ -57,7 +59,7 @@ public final class GroupLogStore implements LogStore {
         JournalEntries entries =
                 writer == null || isInFiles ? null : writer.read(this::find).orElse(null);
         if (entries == null && needsJournal()) {
-            throw new DamagedLogException("the journal has lost the Raft log of " + group);
+            throw new DamagedLogException(shared.folder() + " has lost the Raft log of " + group);
         }
         return entries;
     }
@@ -81,18 +83,34 @@ public final class GroupLogStore implements LogStore {
 
     @Override
     public void forEachStoredAfter(long index, Consumer<LogEntryProto> consumer) throws IOException {
-        forEach(index, entries -> entries.lastWithoutPayload(index), consumer);
+        forEach(index, entries -> entries.lastStoredAfter(index), consumer);
+    }
+
+    /** See {@link io.holdfast.consensus.raft.ReplicatedGroup#storedEnd}. */
+    public EntryId end(EntryId checkpoint) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            throw new DamagedLogException(folder + " is missing");
+        }
+        JournalEntries entries = inJournal();
+        EntryId end = entries == null
+                ? new ClosedRatisLog(this::forEachAfter).forEachAfter(checkpoint.index(), (id, command) -> {})
+                : shared.start().read(journal -> entries.end(checkpoint.index()));
+        return Comparators.max(checkpoint, end);
+    }
+
+    private interface Limit {
+        long of(JournalEntries entries) throws IOException;
     }
 
     /** @param last the last entry to pass on if the log is in the journal */
-    private void forEach(long index, ToLongFunction<JournalEntries> last, Consumer<LogEntryProto> consumer)
+    private void forEach(long index, Limit last, Consumer<LogEntryProto> consumer)
             throws IOException {
         JournalEntries entries = inJournal();
         if (entries == null) {
             RaftLogFiles.forEachAfter(folder, index, consumer);
             return;
         }
-        long end = shared.start().read(journal -> last.applyAsLong(entries));
+        long end = shared.start().read(journal -> last.of(entries));
         for (long read = index; read < end; ) {
             long after = read;
             List<LogEntryProto> piece = shared.start().call(journal -> entries.readAfter(after, PIECE_BYTES));

@@ -51,17 +51,25 @@ record JournalEntries(GroupLog log) {
         }
     }
 
-    /** The next entries, until they have about this size. */
+    /** See {@link GroupLog#readAfter}. */
     List<LogEntryProto> readAfter(long index, int bytes) throws IOException {
-        if (index < start()) {
-            throw new DamagedLogException("entries " + (index + 1) + " to " + start() + " of the Raft log are missing");
-        }
         List<LogEntryProto> entries = new ArrayList<>();
-        for (long next = index + 1, size = 0; next <= last() && size < bytes; next++) {
-            entries.add(Objects.requireNonNull(read(next)));
-            size += log.sizeOf(next + 1);
+        for (GroupLog.LogEntry entry : log.readAfter(index + 1, bytes)) {
+            entries.add(LogEntryProto.parseFrom(entry.data()));
         }
         return entries;
+    }
+
+    /** As {@link #lastWithoutPayload}, for a log that must continue after this checkpoint. */
+    long lastStoredAfter(long checkpointIndex) throws DamagedLogException {
+        log.checkContinues(checkpointIndex + 1);
+        return lastWithoutPayload(checkpointIndex);
+    }
+
+    /** See {@link GroupLog#checkEnd}. */
+    EntryId end(long checkpointIndex) throws DamagedLogException {
+        log.checkEnd(checkpointIndex + 1);
+        return new EntryId(termAt(last()), last());
     }
 
     /** Returns false if the log does not lead to the checkpoint, because that was copied from another replica. */

@@ -1,5 +1,7 @@
 package io.holdfast.consensus.ratis.journal;
 
+import java.util.List;
+import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MeasuredMemory;
 import io.holdfast.consensus.memory.MemoryShare;
@@ -39,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * let old files go. Any thread.
  */
 public final class RatisJournal implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(RatisJournal.class);
     private static final int PAYLOAD_THREADS =
             Math.max(8, 2 * Runtime.getRuntime().availableProcessors());
 
@@ -86,6 +87,10 @@ public final class RatisJournal implements Closeable {
         return new JournalHealth(Stream.ofNullable(writer).toList());
     }
 
+    Path folder() {
+        return folder;
+    }
+
     boolean takesLogs() {
         return setup.takesLogs.getAsBoolean();
     }
@@ -99,58 +104,32 @@ public final class RatisJournal implements Closeable {
     synchronized JournalWriter start() throws IOException {
         JournalWriter running = writer;
         if (running == null) {
-            Journal journal = recover();
+            Journal journal = Journal.openWithoutVotes(folder, setup.settings);
             journal.holdAtMost(0); // each open log has its new entries in memory
             journal.recordEnds();
             journal.limitIndex(indexMemory.bytesMax());
-            for (UUID id : journal.groups()) {
-                if (!storeOf(new GroupId(id)).needsJournal()) {
-                    journal.group(id).checkpointed(journal.group(id).last());
-                }
-            }
+            releaseClosed(journal);
             running = new JournalWriter(journal, this::shrink, setup.onFailure, workers);
             writer = running;
         }
         return running;
     }
 
-    /**
-     * Sets aside the oldest files until the rest is intact. That costs only the replicas that {@linkplain GroupLogStore#needsJournal need} one
-     * of them: the journal has no votes, and each file says where the logs ended before it.
-     */
-    private Journal recover() throws IOException {
-        Path aside = storage.resolve("journal-damaged");
-        for (boolean isFirst = true; ; isFirst = false) {
-            try {
-                return Journal.open(folder, setup.settings);
-            } catch (DamagedLogException e) {
-                LOG.debug("the damage", e);
-                if (isFirst) {
-                    LOG.error(
-                            "check the disk: {} is damaged, and files of it move to {}. Replicas that need them are copied from other nodes",
-                            folder,
-                            aside);
-                    DurableDirectory.deleteTree(aside);
-                    DurableDirectory.create(aside);
-                }
-                if (!moveOldestFile(aside)) {
-                    throw e;
-                }
+    /** The checkpoint of a replica that does not need the journal has all its entries, whatever the journal has lost. */
+    private void releaseClosed(Journal journal) throws IOException {
+        for (UUID id : List.copyOf(journal.groups())) {
+            GroupLog log = journal.group(id);
+            if (storeOf(new GroupId(id)).needsJournal()) {
+                continue;
+            }
+            if (log.hasLostEnd()) {
+                journal.delete(id);
+            } else {
+                log.checkpointed(log.last());
             }
         }
-    }
-
-    /** The names of the numbered files come first. Returns false if there is no file. */
-    private boolean moveOldestFile(Path to) throws IOException {
-        Optional<Path> oldest;
-        try (Stream<Path> files = Files.list(folder)) {
-            oldest = files.min(Comparator.naturalOrder());
-        }
-        if (oldest.isPresent()) {
-            Files.move(oldest.get(), to.resolve(oldest.get().getFileName()), StandardCopyOption.ATOMIC_MOVE);
-            DurableDirectory.force(folder);
-        }
-        return oldest.isPresent();
+        journal.flush();
+        journal.seal();
     }
 
     /** Makes Ratis use these entries as the log of a group. */

@@ -1,0 +1,199 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.ClusterEvent;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.RecoveryAdmin;
+import io.holdfast.client.RecoveryPlan;
+import io.holdfast.client.ReplicaDescription;
+import io.holdfast.client.ReplicaRole;
+import io.holdfast.cli.local.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Killed nodes start with damaged journals. No checkpoint has the last records. */
+@Tag("both-engines")
+class JournalDamageIT {
+    private static final List<String> SETTINGS = List.of("raft.checkpoint-interval=1h", "partitions.hibernate-after=1h");
+    private static final int BYTES = 200;
+
+    private EmbeddedCluster cluster;
+    private HoldfastClient client;
+
+    private void start(int nodes) throws IOException {
+        cluster = EmbeddedCluster.startWith(nodes, SETTINGS);
+        client = cluster.connect();
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private AcknowledgedRecords topic(String name, int... nodes) {
+        AcknowledgedRecords records = new AcknowledgedRecords(client, name, nodes.length);
+        records.publish(client, 20, BYTES);
+        records.awaitOn(cluster, client, nodes);
+        return records;
+    }
+
+    private Path flip(int node, AcknowledgedRecords records, long offset) throws IOException {
+        return FileHarm.flipInJournal(cluster.dataDirectory(node), records.values.get(offset));
+    }
+
+    private Path journalWith(int node, String value) throws IOException {
+        return FileHarm.journalWith(cluster.dataDirectory(node), value);
+    }
+
+    private ReplicaDescription awaitDamaged(int node, AcknowledgedRecords records) {
+        ReplicaDescription[] found = new ReplicaDescription[1];
+        RunningCluster.await("damage on node " + node, PATIENCE, () -> {
+            found[0] = cluster.replicas(client, node, records.topic).get(0);
+            return found[0] != null && found[0].role() == ReplicaRole.DAMAGED;
+        });
+        return found[0];
+    }
+
+    private void checkWhole(AcknowledgedRecords records, long next) {
+        assertThat(records.publish(client, 1, BYTES)).isEqualTo(next);
+        records.awaitOn(cluster, client, 1, 2, 3);
+        for (int node = 1; node <= 3; node++) {
+            assertThat(records.missing(client, cluster.address(node))).isEmpty();
+        }
+    }
+
+    private void recover(RecoveryPlan plan) {
+        RecoveryAdmin admin = client.cluster().recovery();
+        assertThat(plan.obstacles()).isEmpty();
+        admin.start(plan);
+        RunningCluster.await("the recovery", PATIENCE, () -> admin.status().partitionsLeft() == 0);
+    }
+
+    private RecoveryPlan awaitPlan() {
+        RecoveryAdmin admin = client.cluster().recovery();
+        RunningCluster.await("a plan", PATIENCE, () -> !admin.plan(List.of(), 0, false).partitions().isEmpty());
+        return admin.plan(List.of(), 0, false);
+    }
+
+    @Test
+    void shouldMendEachPartitionWithAnIntactCopyAndLeaveTheOthersAlone() throws Exception {
+        start(3);
+        AcknowledgedRecords untouched = topic("untouched", 1, 2, 3);
+        AcknowledgedRecords once = topic("once", 1, 2, 3);
+        AcknowledgedRecords twice = topic("twice", 1, 2, 3);
+        cluster.kill(1, 2, 3);
+        Path file = flip(1, once, 10);
+        flip(1, twice, 5);
+        flip(2, twice, 15);
+
+        cluster.startKilled();
+
+        assertThat(awaitDamaged(1, twice).damage()).contains(file.toString());
+        checkWhole(untouched, 20);
+        checkWhole(once, 20);
+        twice.publish(client, 1, BYTES);
+        assertThat(Stream.of(1, 2).map(node -> cluster.replicas(client, node, "twice").get(0)))
+                .as("a write waits for a second copy")
+                .anyMatch(replica -> replica != null && replica.role() != ReplicaRole.DAMAGED && replica.highWatermark() >= 20);
+        checkWhole(twice, 21);
+        assertThat(client.cluster().events(0, Duration.ZERO))
+                .extracting(ClusterEvent::text)
+                .noneMatch(text -> text.contains("untouched/0") && text.contains("damaged"));
+        cluster.passed();
+    }
+
+    @Test
+    void shouldLeaveItToTheOperatorIfTheIntactReplicaLags() throws Exception {
+        start(3);
+        AcknowledgedRecords records = topic("lagging", 1, 2, 3);
+        cluster.kill(3);
+        records.publish(client, 10, BYTES);
+        records.awaitOn(cluster, client, 1, 2);
+        cluster.kill(1, 2);
+        flip(1, records, 25);
+        Path file = journalWith(2, records.values.get(25L));
+        Files.delete(file.resolveSibling("flushed"));
+
+        cluster.startKilled();
+
+        assertThat(awaitDamaged(2, records).damage()).contains("flushed is missing");
+        awaitDamaged(1, records);
+        RecoveryPlan plan = awaitPlan();
+        assertThat(plan.partitions()).singleElement().satisfies(one -> {
+            assertThat(one.survivor()).isEqualTo(2);
+            assertThat(one.endOffset()).isEqualTo(30);
+        });
+        recover(plan);
+        checkWhole(records, plan.partitions().get(0).nextOffset());
+        cluster.passed();
+    }
+
+    @Test
+    void shouldRepairASingleNodeWithoutUsingAnOffsetAgain() throws Exception {
+        start(1);
+        AcknowledgedRecords untouched = topic("untouched", 1);
+        AcknowledgedRecords records = topic("alone", 1);
+        records.publish(client, 1, 200_000);
+        records.publish(client, 9, BYTES);
+        cluster.kill(1);
+        Path file = flip(1, records, 25);
+        cluster.startKilled();
+        awaitDamaged(1, records);
+        cluster.kill(1);
+        cluster.startKilled();
+
+        RecoveryPlan plan = awaitPlan();
+        recover(plan);
+
+        assertThat(plan.warnings()).anyMatch(text -> text.contains(file.toString()));
+        assertThat(plan.partitions()).singleElement().extracting(RecoveryPlan.Partition::endOffset).isEqualTo(25L);
+        assertThat(records.publish(client, 1, BYTES)).isEqualTo(1_000_000_025L);
+        assertThat(records.missing(client, cluster.address(1))).containsExactly(25L, 26L, 27L, 28L, 29L);
+        assertThat(untouched.publish(client, 1, BYTES)).isEqualTo(20);
+        cluster.kill(1);
+        cluster.startKilled();
+        assertThat(records.publish(client, 1, BYTES)).isEqualTo(1_000_000_026L);
+        assertThat(cluster.replicas(client, 1, "alone").get(0).damage()).isEmpty();
+        cluster.passed();
+    }
+
+    @Test
+    void shouldNoticeThatTheWholeJournalWasDeleted() throws Exception {
+        start(1);
+        AcknowledgedRecords records = topic("alone", 1);
+        cluster.restart(1);
+        records.publish(client, 10, BYTES);
+        Path journal = journalWith(1, records.values.get(29L)).getParent();
+        Path commits = cluster.dataDirectory(1).resolve("commits");
+        long written = commits.toFile().lastModified();
+        RunningCluster.await("the file of commits", PATIENCE, () -> {
+            records.publish(client, 1, BYTES);
+            return commits.toFile().lastModified() != written;
+        });
+        cluster.kill(1);
+        LocalCluster.deleteTree(journal);
+        try (Stream<Path> files = Files.walk(cluster.dataDirectory(1))) {
+            for (Path marker : files.filter(one -> one.endsWith("needs-journal")).toList()) {
+                Files.delete(marker);
+            }
+        }
+
+        cluster.startKilled();
+
+        awaitDamaged(1, records);
+        recover(awaitPlan());
+        assertThat(records.publish(client, 1, BYTES)).isGreaterThan(1_000_000_000);
+        cluster.passed();
+    }
+}
