@@ -1,21 +1,21 @@
 package io.holdfast.chaos;
 
-import io.holdfast.client.ProducerSettings;
-import io.holdfast.client.HoldfastException;
-import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.ReceivedRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 
 /** The records that a topic with one partition has acknowledged, by their offsets. Compression leaves their values as they are. */
 final class AcknowledgedRecords {
@@ -36,7 +36,9 @@ final class AcknowledgedRecords {
             for (int i = 0; i < count; i++) {
                 byte[] value = new byte[bytes];
                 random.nextBytes(value);
-                offset = producer.send(ProducerRecord.of(topic, null, value)).join().offset();
+                offset = producer.send(ProducerRecord.of(topic, null, value))
+                        .join()
+                        .offset();
                 if (values.put(offset, new String(value, ISO_8859_1)) != null) {
                     throw new AssertionError("offset " + offset + " of " + topic + " was acknowledged twice");
                 }
@@ -47,9 +49,13 @@ final class AcknowledgedRecords {
 
     /** Returns the offset of a record that is not remembered; negative if the topic takes none within some seconds. */
     long tryToPublish(HoldfastClient client) {
-        ProducerSettings settings = ProducerSettings.builder().deliveryTimeout(Duration.ofSeconds(3)).build();
+        ProducerSettings settings = ProducerSettings.builder()
+                .deliveryTimeout(Duration.ofSeconds(3))
+                .build();
         try (Producer producer = client.newProducer(settings)) {
-            return producer.send(ProducerRecord.of(topic, null, new byte[1])).join().offset();
+            return producer.send(ProducerRecord.of(topic, null, new byte[1]))
+                    .join()
+                    .offset();
         } catch (CompletionException | HoldfastException refused) {
             return -1;
         }

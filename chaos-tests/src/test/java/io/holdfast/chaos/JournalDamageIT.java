@@ -1,16 +1,15 @@
 package io.holdfast.chaos;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.client.ClusterEvent;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.RecoveryAdmin;
 import io.holdfast.client.RecoveryPlan;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
-import io.holdfast.cli.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,8 @@ import org.junit.jupiter.api.Test;
 /** Killed nodes start with damaged journals. No checkpoint has the last records. */
 @Tag("both-engines")
 class JournalDamageIT {
-    private static final List<String> SETTINGS = List.of("raft.checkpoint-interval=1h", "partitions.hibernate-after=1h");
+    private static final List<String> SETTINGS =
+            List.of("raft.checkpoint-interval=1h", "partitions.hibernate-after=1h");
     private static final int BYTES = 200;
 
     private EmbeddedCluster cluster;
@@ -82,7 +82,10 @@ class JournalDamageIT {
 
     private RecoveryPlan awaitPlan() {
         RecoveryAdmin admin = client.cluster().recovery();
-        RunningCluster.await("a plan", PATIENCE, () -> !admin.plan(List.of(), 0, false).partitions().isEmpty());
+        RunningCluster.await(
+                "a plan",
+                PATIENCE,
+                () -> !admin.plan(List.of(), 0, false).partitions().isEmpty());
         return admin.plan(List.of(), 0, false);
     }
 
@@ -103,9 +106,11 @@ class JournalDamageIT {
         checkWhole(untouched, 20);
         checkWhole(once, 20);
         twice.publish(client, 1, BYTES);
-        assertThat(Stream.of(1, 2).map(node -> cluster.replicas(client, node, "twice").get(0)))
+        assertThat(Stream.of(1, 2)
+                        .map(node -> cluster.replicas(client, node, "twice").get(0)))
                 .as("a write waits for a second copy")
-                .anyMatch(replica -> replica != null && replica.role() != ReplicaRole.DAMAGED && replica.highWatermark() >= 20);
+                .anyMatch(replica ->
+                        replica != null && replica.role() != ReplicaRole.DAMAGED && replica.highWatermark() >= 20);
         checkWhole(twice, 21);
         assertThat(client.cluster().events(0, Duration.ZERO))
                 .extracting(ClusterEvent::text)
@@ -157,7 +162,10 @@ class JournalDamageIT {
         recover(plan);
 
         assertThat(plan.warnings()).anyMatch(text -> text.contains(file.toString()));
-        assertThat(plan.partitions()).singleElement().extracting(RecoveryPlan.Partition::endOffset).isEqualTo(25L);
+        assertThat(plan.partitions())
+                .singleElement()
+                .extracting(RecoveryPlan.Partition::endOffset)
+                .isEqualTo(25L);
         assertThat(records.publish(client, 1, BYTES)).isEqualTo(1_000_000_025L);
         assertThat(records.missing(client, cluster.address(1))).containsExactly(25L, 26L, 27L, 28L, 29L);
         assertThat(untouched.publish(client, 1, BYTES)).isEqualTo(20);
@@ -184,7 +192,8 @@ class JournalDamageIT {
         cluster.kill(1);
         LocalCluster.deleteTree(journal);
         try (Stream<Path> files = Files.walk(cluster.dataDirectory(1))) {
-            for (Path marker : files.filter(one -> one.endsWith("needs-journal")).toList()) {
+            for (Path marker :
+                    files.filter(one -> one.endsWith("needs-journal")).toList()) {
                 Files.delete(marker);
             }
         }

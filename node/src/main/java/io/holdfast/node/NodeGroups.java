@@ -180,7 +180,8 @@ final class NodeGroups {
         recoveries = new ReplicaRecoveries(hibernation.replicas(), hosts, partitions, base.identity, state);
         steps.started("memory checks", new MemoryChecks(raft::checkMemory, state, base.memory.state(), threads.memory));
         hibernation.restore();
-        steps.started("known commits", new KnownCommits(base.data.resolve("commits"), state, metadata, replicas.witnesses()));
+        steps.started(
+                "known commits", new KnownCommits(base.data.resolve("commits"), state, metadata, replicas.witnesses()));
         raft.start();
         base.nodeOperations.serve(hibernation, engineMove.handOvers());
         opened = hibernation.openAgain(threads.starters);

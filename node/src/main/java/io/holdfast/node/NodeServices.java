@@ -1,9 +1,9 @@
 package io.holdfast.node;
 
-import io.holdfast.node.admin.LosslessRecoveries;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.node.admin.AdminServices;
+import io.holdfast.node.admin.LosslessRecoveries;
 import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
 import io.holdfast.node.backup.MirrorServices;

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.engine;
 
-import com.google.common.collect.Comparators;
 import io.holdfast.consensus.engine.GroupView.FollowerView;
 import io.holdfast.consensus.engine.member.Member;
 import io.holdfast.consensus.engine.member.Members;

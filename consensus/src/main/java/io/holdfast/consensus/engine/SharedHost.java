@@ -1,7 +1,6 @@
 package io.holdfast.consensus.engine;
 
 import com.google.common.collect.Comparators;
-import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -19,6 +18,7 @@ import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.storage.journal.Journal;
 import io.holdfast.storage.journal.JournalHealth;
+import io.holdfast.storage.log.DamagedLogException;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -71,9 +71,7 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
         this.journal = Journal.open(folder, setup.journal());
         journal.limitIndex(setup.memory().share(MemoryUse.RAFT_INDEX).bytesMax() / loops.count());
         journal.groups().forEach(id -> known.add(new GroupId(id)));
-        known.stream()
-                .filter(id -> journal.group(id.uuid()).lacksAnyPayload())
-                .forEach(large::add);
+        known.stream().filter(id -> journal.group(id.uuid()).lacksAnyPayload()).forEach(large::add);
         this.links = new NodeLinks(self, setup.clusterId(), loops.nodes(), setup.opener());
         this.loop = new GroupLoop(
                 journal,

@@ -43,7 +43,8 @@ final class StoredLog implements MemberLog {
      * @return the first of them after this index; empty if there are none
      */
     static List<Command> storedCommands(GroupLog log, long after) throws IOException {
-        log.checkContinues(Math.max(0, after)); // before the state machine cuts off the payloads that it does not expect
+        log.checkContinues(
+                Math.max(0, after)); // before the state machine cuts off the payloads that it does not expect
         List<Command> commands = new ArrayList<>();
         long last = log.lastWithoutPayload(after);
         long bytes = 0;

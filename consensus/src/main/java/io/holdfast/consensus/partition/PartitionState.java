@@ -1,6 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import io.holdfast.consensus.metadata.Recoveries;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.compaction.Compactions;
@@ -12,6 +11,7 @@ import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.consumer.ConsumerGroupTable;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.queue.state.QueueTable;
 import io.holdfast.consensus.schedule.ScheduleTable;

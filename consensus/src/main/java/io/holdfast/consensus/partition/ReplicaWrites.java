@@ -1,13 +1,8 @@
 package io.holdfast.consensus.partition;
 
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
-import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.raft.GroupFailure;
-import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -15,15 +10,20 @@ import io.holdfast.consensus.proposal.BatchReplies;
 import io.holdfast.consensus.proposal.EntryBatcher;
 import io.holdfast.consensus.proposal.EntryEncoder;
 import io.holdfast.consensus.proposal.EntryPacing;
+import io.holdfast.consensus.raft.GroupFailure;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.transaction.ReplicaTransactions;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TransactionEnd;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes to a partition through its replica: appends of records, and commands. Appends wait while the partition is hibernated or has no
@@ -53,7 +53,11 @@ public final class ReplicaWrites {
             MemoryShare nodeBudget) {}
 
     /** @param topics finds a topic in the metadata of the node, by its id */
-    ReplicaWrites(PartitionReplica replica, PartitionReplica.Activator activator, Resources resources, LongFunction<@Nullable TopicRow> topics) {
+    ReplicaWrites(
+            PartitionReplica replica,
+            PartitionReplica.Activator activator,
+            Resources resources,
+            LongFunction<@Nullable TopicRow> topics) {
         this.topics = topics;
         this.replica = replica;
         this.activator = activator;

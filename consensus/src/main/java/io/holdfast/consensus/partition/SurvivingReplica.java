@@ -1,7 +1,6 @@
 package io.holdfast.consensus.partition;
 
 import com.google.common.collect.Comparators;
-import org.jspecify.annotations.Nullable;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
@@ -19,6 +18,7 @@ import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data of a replica whose group has no majority, so that Raft applies no further entries (docs/design/recovery.md). It reads the Raft log
@@ -39,7 +39,11 @@ public final class SurvivingReplica {
      * @param appendMs of the last record; 0 if there is none
      * @param damage why the entries end here; null if the log is whole
      */
-    public record End(EntryId entry, long offset, long appendMs, @Nullable String damage) {}
+    public record End(
+            EntryId entry,
+            long offset,
+            long appendMs,
+            @Nullable String damage) {}
 
     public SurvivingReplica(PartitionHost partitions, PartitionReplica replica) {
         this.partitions = partitions;
@@ -107,7 +111,8 @@ public final class SurvivingReplica {
         if (checkpointed().term() < term) {
             offline(machine -> {
                 // A follower can have acknowledged entries without knowing that they are committed.
-                EntryId last = IntactEntries.visit(group, machine.lastApplied(), machine::apply).last();
+                EntryId last = IntactEntries.visit(group, machine.lastApplied(), machine::apply)
+                        .last();
                 machine.recover(partition, new EntryId(term, last.index() + SKIPPED_ENTRIES));
             });
         }

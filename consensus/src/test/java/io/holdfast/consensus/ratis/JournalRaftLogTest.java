@@ -232,7 +232,8 @@ class JournalRaftLogTest {
 
         start();
 
-        assertThatThrownBy(() -> other.open(host)).hasMessageContaining(folder.resolve("journal").toString());
+        assertThatThrownBy(() -> other.open(host))
+                .hasMessageContaining(folder.resolve("journal").toString());
         one.open(host);
         one.assertWhole();
     }

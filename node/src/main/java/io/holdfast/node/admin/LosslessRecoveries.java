@@ -85,14 +85,18 @@ public final class LosslessRecoveries {
         Map<Integer, CompletableFuture<List<ListedSurvivor>>> answers = new HashMap<>();
         ListSurvivorsRequest request = ListSurvivorsRequest.newBuilder()
                 .setMetadataVersion(image.version())
-                .addAllPartitions(due.keySet().stream().map(LosslessRecoveries::name).toList())
+                .addAllPartitions(
+                        due.keySet().stream().map(LosslessRecoveries::name).toList())
                 .build();
         due.values().stream()
                 .flatMap(partition -> Recoveries.holders(partition).stream())
                 .forEach(node -> answers.computeIfAbsent(node, asked -> ask(asked, request)));
         ListMultimap<PartitionName, ListedSurvivor> replicas = ArrayListMultimap.create();
-        answers.values().removeIf(answer -> answer.handle((listed, failure) -> failure != null).join());
-        answers.values().forEach(answer -> replicas.putAll(Multimaps.index(answer.join(), ListedSurvivor::getPartition)));
+        answers.values()
+                .removeIf(answer ->
+                        answer.handle((listed, failure) -> failure != null).join());
+        answers.values()
+                .forEach(answer -> replicas.putAll(Multimaps.index(answer.join(), ListedSurvivor::getPartition)));
         BeginRecoveryCommand.Builder command = BeginRecoveryCommand.newBuilder().setSkip(Recoveries.LOSSLESS);
         due.forEach((group, partition) -> {
             if (answers.keySet().containsAll(Recoveries.holders(partition)) && isDue(replicas.get(name(group)))) {
@@ -102,12 +106,20 @@ public final class LosslessRecoveries {
             }
         });
         if (command.getPartitionsCount() > 0) {
-            metadata.submit(MetadataCommand.newBuilder().setBeginRecovery(command).build(), PATIENCE).join();
+            metadata.submit(
+                            MetadataCommand.newBuilder()
+                                    .setBeginRecovery(command)
+                                    .build(),
+                            PATIENCE)
+                    .join();
         }
     }
 
     private static PartitionName name(GroupId group) {
-        return PartitionName.newBuilder().setTopicId(group.topicId()).setPartition(group.partition()).build();
+        return PartitionName.newBuilder()
+                .setTopicId(group.topicId())
+                .setPartition(group.partition())
+                .build();
     }
 
     private CompletableFuture<List<ListedSurvivor>> ask(int node, ListSurvivorsRequest request) {
@@ -126,8 +138,10 @@ public final class LosslessRecoveries {
      * @param replicas of all nodes that may have one
      */
     static boolean isDue(List<ListedSurvivor> replicas) {
-        List<ListedSurvivor> intact =
-                replicas.stream().filter(one -> !RecoveryPlanner.isStopped(one) && !one.getSurvivor().getIsDamaged()).toList();
+        List<ListedSurvivor> intact = replicas.stream()
+                .filter(one ->
+                        !RecoveryPlanner.isStopped(one) && !one.getSurvivor().getIsDamaged())
+                .toList();
         Set<String> stopped = replicas.stream()
                 .filter(RecoveryPlanner::isStopped)
                 .map(LosslessRecoveries::peer)
@@ -135,8 +149,9 @@ public final class LosslessRecoveries {
         return !intact.isEmpty()
                 && !RecoveryPlanner.hasLeader(replicas)
                 && intact.stream()
-                        .allMatch(one -> one.getVoterSetsList().stream().anyMatch(voters -> isInEachMajority(stopped, voters))
-                                && hasAllAcknowledged(one, replicas));
+                        .allMatch(one ->
+                                one.getVoterSetsList().stream().anyMatch(voters -> isInEachMajority(stopped, voters))
+                                        && hasAllAcknowledged(one, replicas));
     }
 
     /** Each acknowledged entry is on a majority, so one of the replicas that have no later entry than this one had it. */

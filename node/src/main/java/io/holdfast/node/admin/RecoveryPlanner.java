@@ -1,8 +1,5 @@
 package io.holdfast.node.admin;
 
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import io.holdfast.internal.v1.ListSurvivorsResponse;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.hash.Hasher;
@@ -14,6 +11,7 @@ import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.BeginRecoveryCommand;
+import io.holdfast.internal.v1.ListSurvivorsResponse;
 import io.holdfast.internal.v1.ListedSurvivor;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
@@ -26,6 +24,7 @@ import io.holdfast.v1.LostPartition;
 import io.holdfast.v1.PlanRecoveryRequest;
 import io.holdfast.v1.PlanRecoveryResponse;
 import io.holdfast.v1.TopicPartition;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -34,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the partitions that have lost their majority, from the answers of the nodes. A pure function of its constructor's arguments. */

@@ -1,13 +1,11 @@
 package io.holdfast.node.admin;
 
-import java.util.Collection;
-import java.util.Objects;
-import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.ListSurvivorsRequest;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AbortForgottenResponse;
+import io.holdfast.internal.v1.ListSurvivorsRequest;
 import io.holdfast.internal.v1.ListSurvivorsResponse;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RecoveryNodeServiceGrpc;
@@ -21,6 +19,8 @@ import io.holdfast.node.transaction.ForgottenTransactions;
 import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -47,9 +47,7 @@ public final class RecoveryServices {
                                 RecoveryNodeServiceGrpc.getListSurvivorsMethod(),
                                 (context, request) -> opened.thenCompose(ok ->
                                                 node.metadata().applied(request.getMetadataVersion(), context.left()))
-                                        .thenApplyAsync(
-                                                ok -> survivors(node.state(), replicas, request),
-                                                workers))
+                                        .thenApplyAsync(ok -> survivors(node.state(), replicas, request), workers))
                         .unary(
                                 RecoveryNodeServiceGrpc.getAbortForgottenMethod(),
                                 (context, request) -> opened.thenCompose(ok -> transactions.abortAll())
@@ -57,7 +55,8 @@ public final class RecoveryServices {
                         .build());
     }
 
-    private static ListSurvivorsResponse survivors(ClusterState state, ReplicaRecoveries replicas, ListSurvivorsRequest request) {
+    private static ListSurvivorsResponse survivors(
+            ClusterState state, ReplicaRecoveries replicas, ListSurvivorsRequest request) {
         state.image().topics().values().stream()
                 .filter(topic -> topic.getVersion() <= request.getMetadataVersion())
                 .forEach(topic -> checkAdded(state, topic));

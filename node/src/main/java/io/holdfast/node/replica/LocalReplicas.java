@@ -1,6 +1,5 @@
 package io.holdfast.node.replica;
 
-import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.Engines;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -22,6 +21,7 @@ import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.time.Duration;

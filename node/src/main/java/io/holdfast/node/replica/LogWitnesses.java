@@ -61,7 +61,8 @@ public final class LogWitnesses {
             EntryId end = new SurvivingReplica(partitions, replica).storedEnd();
             boolean awaitsFirstCopy = end.equals(EntryId.NONE)
                     && row.getPeersList().stream()
-                            .noneMatch(peer -> peer.getNodeId() == identity.self().getNodeId());
+                            .noneMatch(
+                                    peer -> peer.getNodeId() == identity.self().getNodeId());
             if (end.compareTo(before.entry) < 0 && !awaitsFirstCopy) {
                 throw new DamagedLogException("the Raft log has lost its last entries: it ends with entry "
                         + end.index() + ", but " + before.witness + " shows that entry " + before.entry.index()

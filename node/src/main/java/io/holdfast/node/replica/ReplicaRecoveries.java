@@ -1,6 +1,5 @@
 package io.holdfast.node.replica;
 
-import java.util.Map;
 import com.google.common.collect.MapMaker;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
@@ -20,6 +19,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,8 @@ public final class ReplicaRecoveries {
     private final PartitionHost partitions;
     private final NodeIdentity identity;
     private final ClusterState state;
-    private final Map<PartitionReplica, Verified> verified = new MapMaker().weakKeys().makeMap();
+    private final Map<PartitionReplica, Verified> verified =
+            new MapMaker().weakKeys().makeMap();
 
     /** The files of a sealed replica, apart from the entries after damage of its Raft log. */
     private enum Verified {
@@ -89,7 +90,8 @@ public final class ReplicaRecoveries {
                             .setLastTerm(end.entry().term())
                             .setLastIndex(end.entry().index())
                             .setEndOffset(end.offset())
-                            .setIsDamaged(hasDamagedRecords(replica, !listed.getStoppedBy().isEmpty())))
+                            .setIsDamaged(hasDamagedRecords(
+                                    replica, !listed.getStoppedBy().isEmpty())))
                     .build());
         }
     }
@@ -202,7 +204,8 @@ public final class ReplicaRecoveries {
         // If the intact replica has failed meanwhile, only an operator may choose another one.
         boolean mustBeIntact = partition != null && Recoveries.isLossless(partition);
         return describe(replica)
-                .filter(one -> mustBeIntact ? one.getStoppedBy().isEmpty() && !isReported(replica) : !one.getIsUnusable())
+                .filter(one ->
+                        mustBeIntact ? one.getStoppedBy().isEmpty() && !isReported(replica) : !one.getIsUnusable())
                 .map(ListedSurvivor::getSurvivor);
     }
 
@@ -233,7 +236,10 @@ public final class ReplicaRecoveries {
             replicas.recoverySeals().remove(group);
             verified.remove(replica);
             replicas.repaired(group);
-            LOG.warn("{} has lost its majority, and continues on this node at offset {}", group, Recoveries.isLossless(partition) ? recovery.getSurvivor().getEndOffset() : recovery.getOffset());
+            LOG.warn(
+                    "{} has lost its majority, and continues on this node at offset {}",
+                    group,
+                    Recoveries.isLossless(partition) ? recovery.getSurvivor().getEndOffset() : recovery.getOffset());
         }
         replica.activate();
         if (recovery.getSurvivor().getIsDamaged()) {

@@ -1,12 +1,12 @@
 package io.holdfast.storage.journal;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -87,11 +87,10 @@ public final class GroupLog {
     /** Fails if the log lacks an entry after the checkpoint, or may have lost its end. */
     public void checkContinues(long checkpointIndex) throws DamagedLogException {
         if ((start == UNKNOWN ? droppedTo : start) > checkpointIndex) {
-            throw new DamagedLogException(
-                    (hasLostEnd()
-                                    ? "the Raft log may have lost its last entries: "
-                                    : "the Raft log lacks entries that no checkpoint has: ")
-                            + (damage != null ? damage : "files of " + journal.folder() + " were damaged or lost"));
+            throw new DamagedLogException((hasLostEnd()
+                            ? "the Raft log may have lost its last entries: "
+                            : "the Raft log lacks entries that no checkpoint has: ")
+                    + (damage != null ? damage : "files of " + journal.folder() + " were damaged or lost"));
         }
     }
 
@@ -111,8 +110,8 @@ public final class GroupLog {
      * @throws DamagedLogException if the next entry is damaged or may be lost
      */
     public List<LogEntry> readAfter(long index, int bytesMax) throws IOException {
-        GroupLog part = parts().filter(one -> one.start <= index && index < one.last())
-                .reduce(this, (earlier, later) -> later);
+        GroupLog part =
+                parts().filter(one -> one.start <= index && index < one.last()).reduce(this, (earlier, later) -> later);
         part.checkContinues(index);
         List<LogEntry> found = new ArrayList<>();
         try {

@@ -1,6 +1,5 @@
 package io.holdfast.storage.journal;
 
-import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.FlushedMark;
 import java.io.Closeable;
@@ -147,7 +146,9 @@ public final class Journal implements Closeable {
         if (!found.findings().isEmpty()) {
             LOG.error(
                     "check the disk: the journal is damaged. Only replicas that need the lost bytes stay closed. {}",
-                    String.join("; ", found.findings().stream().limit(FINDINGS_LOGGED).toList()));
+                    String.join(
+                            "; ",
+                            found.findings().stream().limit(FINDINGS_LOGGED).toList()));
             found.damaged().forEach(old::damaged);
             beginFile(); // before a new mark hides the loss, the journal must say what is known of each log
             flush();
@@ -323,8 +324,7 @@ public final class Journal implements Closeable {
         bytes.flip();
         if (bytes.remaining() < Batch.CHECKSUM_BYTES + place.length() || bytes.getInt() != Batch.checksum(bytes)) {
             old.damaged(file);
-            throw new IllegalStateException(
-                    file.damageAt(place.position()) + ": an entry does not match its checksum");
+            throw new IllegalStateException(file.damageAt(place.position()) + ": an entry does not match its checksum");
         }
         return bytes.slice();
     }

@@ -38,7 +38,8 @@ final class LogReplay {
             }
             GroupLog log = endsWith(entry.group(), entry.index() - 1, entry.previousTerm());
             if (batch.isIntact() || entry.checksumError(bytes) == 0) {
-                log.replayEntry(entry, new EntryIndex.Place(file.number(), position + entry.position(), entry.length()));
+                log.replayEntry(
+                        entry, new EntryIndex.Place(file.number(), position + entry.position(), entry.length()));
             } else {
                 log.replayEnd(entry.index(), entry.term(), file.damageAt(position + entry.position()));
             }

@@ -90,7 +90,8 @@ final class OldFiles implements Closeable {
     /** Number of the last file that is too old or damaged; 0 if there is none. A damaged file stays while a log lacks its entries, because a disk may read it at the next start. */
     private long lastUnwanted(long nowMs) {
         return files.descendingMap().values().stream()
-                .filter(file -> (file.isDamaged() && logs.stream().noneMatch(GroupLog::hasGap)) || file.isOlder(settings.expiryMs(), nowMs))
+                .filter(file -> (file.isDamaged() && logs.stream().noneMatch(GroupLog::hasGap))
+                        || file.isOlder(settings.expiryMs(), nowMs))
                 .mapToLong(JournalFile::number)
                 .findFirst()
                 .orElse(0);

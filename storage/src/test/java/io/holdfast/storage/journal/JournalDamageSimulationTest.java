@@ -1,10 +1,8 @@
 package io.holdfast.storage.journal;
 
-import java.util.Set;
-import java.util.HashSet;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.build.Seeds;
 import io.holdfast.storage.log.DamagedLogException;
@@ -222,7 +220,9 @@ class JournalDamageSimulationTest {
             try {
                 log.open(group.checkpoint, group.checkpointTerm);
             } catch (DamagedLogException e) {
-                assertThat(isDamaged || stopped.containsKey(id)).as(e.getMessage()).isTrue();
+                assertThat(isDamaged || stopped.containsKey(id))
+                        .as(e.getMessage())
+                        .isTrue();
                 assertThat(e).hasMessageContaining(folder.toString());
                 checkStopped(id, isDamaged);
                 return;

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -271,7 +270,8 @@ class JournalDamageTest {
         for (int split : new int[] {0, 1, 511, 4097, bytes.length}) {
             int first = Batch.checksum(ByteBuffer.wrap(bytes, 0, split));
             int second = Batch.checksum(ByteBuffer.wrap(bytes, split, bytes.length - split));
-            assertThat(Crc.shift(first, bytes.length - split) ^ second).isEqualTo(Batch.checksum(ByteBuffer.wrap(bytes)));
+            assertThat(Crc.shift(first, bytes.length - split) ^ second)
+                    .isEqualTo(Batch.checksum(ByteBuffer.wrap(bytes)));
         }
     }
 }

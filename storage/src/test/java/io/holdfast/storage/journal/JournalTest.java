@@ -1,11 +1,11 @@
 package io.holdfast.storage.journal;
 
-import io.holdfast.storage.log.FlushedMark;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.FlushedMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -141,7 +141,9 @@ class JournalTest {
             } else if (position >= lastBatch) {
                 checkBatches(2);
             } else {
-                assertThatThrownBy(this::open).isInstanceOf(DamagedLogException.class).hasMessageContaining(file.toString());
+                assertThatThrownBy(this::open)
+                        .isInstanceOf(DamagedLogException.class)
+                        .hasMessageContaining(file.toString());
                 assertThat(Files.readAllBytes(file)).isEqualTo(changed);
             }
         }

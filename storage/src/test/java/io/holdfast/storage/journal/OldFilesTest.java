@@ -1,7 +1,5 @@
 package io.holdfast.storage.journal;
 
-import java.util.TreeMap;
-import java.util.OptionalLong;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -297,7 +297,9 @@ class OldFilesTest {
 
         assertThat(guard).exists();
         try (JournalFile first = JournalFile.open(guard, guard)) {
-            assertThatThrownBy(() -> new JournalRecovery(folder, new TreeMap<>(Map.of(0L, first)), null, new LogReplay(journal, true)).run(OptionalLong.empty()))
+            assertThatThrownBy(() -> new JournalRecovery(
+                                    folder, new TreeMap<>(Map.of(0L, first)), null, new LogReplay(journal, true))
+                            .run(OptionalLong.empty()))
                     .hasMessageContaining("a newer version has written it");
         }
         Files.delete(obstacle);

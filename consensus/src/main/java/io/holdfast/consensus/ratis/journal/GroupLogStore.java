@@ -1,10 +1,10 @@
 package io.holdfast.consensus.ratis.journal;
 
 import com.google.common.collect.Comparators;
-import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
+import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.LogStore;
 import io.holdfast.consensus.ratis.files.RaftLogFiles;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -103,8 +102,7 @@ public final class GroupLogStore implements LogStore {
     }
 
     /** @param last the last entry to pass on if the log is in the journal */
-    private void forEach(long index, Limit last, Consumer<LogEntryProto> consumer)
-            throws IOException {
+    private void forEach(long index, Limit last, Consumer<LogEntryProto> consumer) throws IOException {
         JournalEntries entries = inJournal();
         if (entries == null) {
             RaftLogFiles.forEachAfter(folder, index, consumer);

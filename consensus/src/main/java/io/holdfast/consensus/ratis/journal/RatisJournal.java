@@ -1,7 +1,5 @@
 package io.holdfast.consensus.ratis.journal;
 
-import java.util.List;
-import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MeasuredMemory;
 import io.holdfast.consensus.memory.MemoryShare;
@@ -10,20 +8,17 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.ratis.LogInstallation;
 import io.holdfast.consensus.ratis.files.RaftFolder;
+import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.storage.journal.Journal;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
-import io.holdfast.storage.log.DamagedLogException;
-import io.holdfast.storage.log.DurableDirectory;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -33,8 +28,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The journal in which a node keeps the Raft logs of its partitions on Ratis. It is created for the first one. It takes the checkpoints that
