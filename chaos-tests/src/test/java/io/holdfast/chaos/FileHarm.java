@@ -50,20 +50,36 @@ enum FileHarm {
     }
 
     static Path journalWith(Path data, String value) throws IOException {
+        return fileWith(data, ".journal", value);
+    }
+
+    static Path segmentWith(Path data, String value) throws IOException {
+        return fileWith(data, ".batches", value);
+    }
+
+    private static Path fileWith(Path data, String suffix, String value) throws IOException {
         for (Path file : files(data)) {
-            if (isJournal(file) && Files.readString(file, ISO_8859_1).contains(value)) {
+            if (file.toString().endsWith(suffix) && Files.readString(file, ISO_8859_1).contains(start(value))) {
                 return file;
             }
         }
-        throw new AssertionError("no journal in " + data + " has the record");
+        throw new AssertionError("no file *" + suffix + " in " + data + " has the record");
     }
 
-    /** Flips a bit of this value in a journal, and returns its file. */
-    static Path flipInJournal(Path data, String value) throws IOException {
-        Path file = journalWith(data, value);
+    /** Compression divides a large value into blocks. */
+    private static String start(String value) {
+        return value.substring(0, 32);
+    }
+
+    /** Flips a bit of this value, and returns the file. */
+    static Path flip(Path file, String value) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        bytes[new String(bytes, ISO_8859_1).indexOf(value)] ^= 4;
+        bytes[new String(bytes, ISO_8859_1).indexOf(start(value))] ^= 4;
         return Files.write(file, bytes);
+    }
+
+    static Path flipInJournal(Path data, String value) throws IOException {
+        return flip(journalWith(data, value), value);
     }
 
     /** Returns the position of the damage. An empty file is removed. */

@@ -1,5 +1,7 @@
 package io.holdfast.cli;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.RecoveryAdmin;
 import io.holdfast.client.RecoveryPlan;
@@ -71,13 +73,24 @@ final class RecoverCommand implements Callable<Integer> {
             boolean isPossible = plan.obstacles().isEmpty();
             boolean isRecovered = isPossible && !planOnly && start(admin, plan) && follow(admin);
             List<RecoveryAdmin.Abort> aborts = isRecovered ? admin.finish() : List.of();
+            List<RecoveryAdmin.Dropped> dropped = isRecovered ? dropped(admin, plan) : List.of();
             if (isJson()) {
-                Output.line(RecoveryText.json(plan, isRecovered, aborts));
+                Output.line(RecoveryText.json(plan, isRecovered, aborts, dropped));
             } else if (isRecovered) {
-                RecoveryText.printResult(plan, aborts);
+                RecoveryText.printResult(plan, aborts, dropped);
             }
             return isRecovered || (planOnly && isPossible) ? 0 : Main.EXIT_FAILED;
         }
+    }
+
+    /** Without those of earlier recoveries. A command that only follows a recovery has no plan, and shows all. */
+    private static List<RecoveryAdmin.Dropped> dropped(RecoveryAdmin admin, RecoveryPlan plan) {
+        Set<String> planned = plan.partitions().stream()
+                .map(one -> one.topic() + "/" + one.partition())
+                .collect(Collectors.toSet());
+        return admin.dropped().stream()
+                .filter(one -> planned.isEmpty() || planned.contains(one.topic() + "/" + one.partition()))
+                .toList();
     }
 
     /** Returns false if the plan is not confirmed. */

@@ -44,7 +44,13 @@ final class RecoveryText {
         return partition.topic().startsWith("__") && partition.lastAppendTime() == null;
     }
 
-    static void printResult(RecoveryPlan plan, List<RecoveryAdmin.Abort> aborts) {
+    static void printResult(RecoveryPlan plan, List<RecoveryAdmin.Abort> aborts, List<RecoveryAdmin.Dropped> dropped) {
+        if (!dropped.isEmpty()) {
+            Output.line("the records with these offsets were damaged, and are lost:");
+            Table table = new Table("PARTITION", "FIRST OFFSET", "LAST OFFSET");
+            dropped.forEach(one -> table.row(one.topic() + "/" + one.partition(), one.fromOffset(), one.untilOffset() - 1));
+            table.print();
+        }
         if (!aborts.isEmpty()) {
             Output.line("these transactions were aborted, but other partitions may have committed them:");
             Table table = new Table("TRANSACTIONAL ID", "PARTITION", "FIRST OFFSET");
@@ -61,7 +67,7 @@ final class RecoveryText {
                                 + " partitions; holdfast doctor shows when they have all their replicas again");
     }
 
-    static String json(RecoveryPlan plan, boolean isRecovered, List<RecoveryAdmin.Abort> aborts) {
+    static String json(RecoveryPlan plan, boolean isRecovered, List<RecoveryAdmin.Abort> aborts, List<RecoveryAdmin.Dropped> dropped) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("recovered", isRecovered);
         ArrayNode partitions = json.putArray("partitions");
         plan.partitions()
@@ -81,6 +87,12 @@ final class RecoveryText {
                 .put("topic", one.topic())
                 .put("partition", one.partition())
                 .put("first_offset", one.firstOffset()));
+        ArrayNode lost = json.putArray("dropped_records");
+        dropped.forEach(one -> lost.addObject()
+                .put("topic", one.topic())
+                .put("partition", one.partition())
+                .put("first_offset", one.fromOffset())
+                .put("last_offset", one.untilOffset() - 1));
         return json.toString();
     }
 }

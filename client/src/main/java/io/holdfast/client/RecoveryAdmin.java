@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.v1.FinishRecoveryResponse;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.v1.DescribeRecoveryRequest;
 import io.holdfast.v1.DescribeRecoveryResponse;
@@ -37,12 +38,16 @@ public final class RecoveryAdmin {
             int partition,
             @Nullable Long firstOffset) {}
 
+    /** Offsets whose records were damaged in the survivor. The second one is exclusive. */
+    public record Dropped(String topic, int partition, long fromOffset, long untilOffset) {}
+
     RecoveryAdmin(UnaryCalls calls) {
         this.calls = calls;
     }
 
     /**
-     * Finds the partitions that have no majority without the data of these nodes. Changes nothing.
+     * Finds the partitions that have no majority without the data of these nodes and without the replicas that damage has stopped.
+     *  Changes nothing.
      *
      * @param skip how many offsets each partition leaves unused; 0 for the least, a billion
      * @param acceptEmpty whether partitions without a survivor start empty. It needs a skip above all their offsets
@@ -106,17 +111,25 @@ public final class RecoveryAdmin {
      * @return the last 1,000 such aborts since a recovery was last started
      */
     public List<Abort> finish() {
-        return calls
-                .repeat(
-                        RecoveryServiceGrpc::newBlockingStub,
-                        service -> service.finishRecovery(FinishRecoveryRequest.getDefaultInstance()))
-                .getAbortedList()
-                .stream()
+        return finished().getAbortedList().stream()
                 .map(one -> new Abort(
                         one.getTransactionalId(),
                         one.getTopic(),
                         one.getPartition(),
                         one.hasFirstOffset() ? one.getFirstOffset() : null))
                 .toList();
+    }
+
+    /** The damaged records that the last recovery of each partition has dropped, unless its node has restarted. Call it as {@link #finish}. */
+    public List<Dropped> dropped() {
+        return finished().getDroppedList().stream()
+                .map(one -> new Dropped(one.getTopic(), one.getPartition(), one.getFromOffset(), one.getUntilOffset()))
+                .toList();
+    }
+
+    private FinishRecoveryResponse finished() {
+        return calls.repeat(
+                RecoveryServiceGrpc::newBlockingStub,
+                service -> service.finishRecovery(FinishRecoveryRequest.getDefaultInstance()));
     }
 }

@@ -204,7 +204,7 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
     /** See {@link ReplicatedGroup#storedEnd}. */
     EntryId storedEnd(GroupId id, EntryId checkpoint) throws IOException {
         if (!exists(id)) {
-            throw new DamagedLogException(journal.folder() + " has no Raft log of " + id);
+            throw new DamagedLogException("its Raft log and votes are missing in " + journal.folder());
         }
         return loop.call(() -> {
             GroupLog log = journal.group(id.uuid());

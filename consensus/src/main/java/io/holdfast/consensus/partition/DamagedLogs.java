@@ -39,4 +39,14 @@ final class DamagedLogs {
             DurableDirectory.deleteTree(old);
         }
     }
+
+    /** Keeps some files of a log that stays where it is. */
+    void link(Path log, List<Path> files) throws IOException {
+        Path links = log.resolve(log.getFileName());
+        DurableDirectory.deleteTree(links);
+        for (Path file : files) {
+            Files.createLink(Files.createDirectories(links).resolve(file.getFileName()), file);
+        }
+        take(links);
+    }
 }

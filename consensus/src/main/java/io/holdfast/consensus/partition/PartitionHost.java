@@ -1,5 +1,7 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.storage.log.LogSalvage;
+import io.holdfast.storage.log.OffsetRange;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
@@ -283,6 +285,23 @@ public final class PartitionHost {
             damagedLogs.take(paths(group).root());
         }
         DurableDirectory.deleteTree(paths(group).root());
+    }
+
+    /** Drops the damaged records of a closed replica, and returns their offsets. The folder {@code damaged} gets the files that had them. */
+    List<OffsetRange> salvage(GroupId group) throws IOException {
+        PartitionCheckpoint checkpoint = rows(group).checkpoint();
+        if (checkpoint == null) {
+            return List.of();
+        }
+        Path log = paths(group).log(checkpoint.getLogFolder());
+        LogIdentity identity = new LogIdentity(group.topicId(), group.partition());
+        LogSalvage.Result salvaged =
+                new LogSalvage(log, identity, CheckpointRows.toLog(checkpoint), checkpoint.getAppliedIndex()).run();
+        damagedLogs.link(paths(group).root(), salvaged.damaged());
+        PartitionCheckpoint.Builder changed = checkpoint.toBuilder().clearSegments();
+        CheckpointRows.addLog(changed, salvaged.checkpoint());
+        rows(group).store(changed.build(), new Update());
+        return salvaged.lost();
     }
 
     /** Moves the log of a closed replica to the folder {@code unknown} beside the partitions. Only an operator deletes it there. */

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.storage.log.OffsetRange;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.component.ReplicatedTable;
@@ -310,8 +311,8 @@ final class PartitionMachine extends GroupMachine {
     }
 
     /** Applies a recovery as this entry, which no Raft log has, and stores a checkpoint. No group may use the machine. */
-    void recover(PartitionAssignment partition, EntryId id) throws IOException {
-        state().recover(partition, frame(id), log());
+    void recover(PartitionAssignment partition, List<OffsetRange> dropped, EntryId id) throws IOException {
+        state().recover(partition, dropped, frame(id), log());
         skip(id, null);
         checkpointAnew();
     }

@@ -230,11 +230,14 @@ final class PartitionState {
      * Skips the offsets and ids that lost entries may have used.
      *
      * @param partition from the metadata, which may also know of a split that was lost
+     * @param dropped the offsets of damaged records that the log no longer has
      */
-    void recover(PartitionAssignment partition, FrameId id, PartitionLog log) throws IOException {
+    void recover(PartitionAssignment partition, List<OffsetRange> dropped, FrameId id, PartitionLog log) throws IOException {
         if (Recoveries.isLossless(partition)) {
             return;
         }
+        stream.drop(dropped);
+        dropped.forEach(range -> table(QueueTable.TYPE).recordsRemoved(range.from(), range.until()));
         if (partition.hasKeys()) {
             SplitCommand.Builder lostSplit = SplitCommand.newBuilder().setVersion(partition.getKeysVersion());
             apply(PartitionCommand.newBuilder().setSplit(lostSplit).build(), id, log);

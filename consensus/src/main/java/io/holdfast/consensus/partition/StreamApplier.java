@@ -80,6 +80,15 @@ final class StreamApplier {
         return StreamReply.newBuilder().setRemoved(removed).build();
     }
 
+    /** The log has lost these records. */
+    void drop(List<OffsetRange> ranges) throws IOException {
+        if (table.isStream()) {
+            table.remove(ranges);
+            table.released(ranges);
+            endEntry();
+        }
+    }
+
     private static List<OffsetRange> ranges(List<Long> encoded) {
         return Compactions.removed(
                 CompactCommand.newBuilder().addAllRemoved(encoded).build());

@@ -1,5 +1,9 @@
 package io.holdfast.consensus.partition;
 
+import java.util.ArrayList;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.internal.v1.Survivor;
+import io.holdfast.internal.v1.PartitionRecovery;
 import com.google.common.collect.Comparators;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.ClosedState;
@@ -92,7 +96,7 @@ public final class SurvivingReplica {
 
     /** Fails if the closed replica cannot be opened, and marks it as stopped. */
     public void checkOpens() throws IOException {
-        offline(machine -> {});
+        offline(Long.MAX_VALUE, machine -> {});
     }
 
     /**
@@ -101,34 +105,62 @@ public final class SurvivingReplica {
      *
      * @param partition whose recovery has chosen this replica
      * @param host of the replica
+     * @return the offsets of the records that it has dropped, because their files are damaged
      */
-    public void continueAlone(PartitionAssignment partition, GroupHost host, Peer self) throws IOException {
-        long term = partition.getRecovery().getTerm();
-        if (partition.getRecovery().hasEmptyOn()) {
+    public List<OffsetRange> continueAlone(PartitionAssignment partition, GroupHost host, Peer self) throws IOException {
+        PartitionRecovery recovery = partition.getRecovery();
+        if (recovery.hasEmptyOn()) {
             group.delete();
             partitions.deleteData(group.group(), replica.damage() != null || replica.highWatermark() > 0);
         }
-        if (checkpointed().term() < term) {
-            offline(machine -> {
-                // A follower can have acknowledged entries without knowing that they are committed.
-                EntryId last = IntactEntries.visit(group, machine.lastApplied(), machine::apply)
-                        .last();
-                machine.recover(partition, new EntryId(term, last.index() + SKIPPED_ENTRIES));
-            });
+        List<OffsetRange> dropped = checkpointed().term() < recovery.getTerm() ? recover(partition) : List.of();
+        partitions.restartLog(replica, host, new ClosedState(recovery.getTerm(), checkpointed(), List.of(self)));
+        return dropped;
+    }
+
+    private List<OffsetRange> recover(PartitionAssignment partition) throws IOException {
+        Survivor survivor = partition.getRecovery().getSurvivor();
+        List<OffsetRange> dropped = new ArrayList<>(survivor.getIsDamaged() ? partitions.salvage(group.group()) : List.of());
+        long last = survivor.getIsDamaged() ? lastWithRecords() : Long.MAX_VALUE;
+        offline(last, machine -> {
+            // A follower can have acknowledged entries without knowing that they are committed.
+            new LogWithoutGroup(group, machine.lastApplied(), last).forEachAfter(0, machine::apply);
+            long end = machine.log().nextOffset();
+            if (last != Long.MAX_VALUE && end < survivor.getEndOffset()) {
+                dropped.add(new OffsetRange(end, survivor.getEndOffset()));
+            }
+            long index = Math.max(machine.lastApplied().index(), survivor.getLastIndex()) + SKIPPED_ENTRIES;
+            machine.recover(partition, dropped, new EntryId(partition.getRecovery().getTerm(), index));
+        });
+        return dropped;
+    }
+
+    /** The last entry that can be applied. If the frames after the checkpoint are damaged, only the Raft log has records. */
+    private long lastWithRecords() throws IOException {
+        try {
+            checkOpens();
+            return Long.MAX_VALUE;
+        } catch (DamagedLogException e) {
+            EntryId checkpoint = checkpointed();
+            offline(checkpoint.index(), machine -> {}); // cuts those frames off
+            return new LoggedAppends(new LogWithoutGroup(group, checkpoint, Long.MAX_VALUE), checkpoint.index())
+                    .expected().required().stream()
+                            .mapToLong(frame -> frame.index() - 1)
+                            .min()
+                            .orElse(Long.MAX_VALUE);
         }
-        partitions.restartLog(replica, host, new ClosedState(term, checkpointed(), List.of(self)));
     }
 
     private interface Work {
         void with(PartitionMachine machine) throws IOException;
     }
 
-    /** Opens the state machine without its group. */
-    private void offline(Work work) throws IOException {
+    /** Opens the state machine without its group, for the entries up to this index. */
+    private void offline(long last, Work work) throws IOException {
         replica.opening();
         PartitionMachine machine = partitions.machine(replica, new LogEnds());
         try {
-            machine.open(new LogWithoutGroup(group, checkpointed()));
+            machine.open(new LogWithoutGroup(group, checkpointed(), last));
             work.with(machine);
         } catch (IOException | RuntimeException e) {
             replica.failed(e.toString());
@@ -139,10 +171,14 @@ public final class SurvivingReplica {
         }
     }
 
-    private record LogWithoutGroup(ReplicatedGroup group, EntryId checkpoint) implements EntryLog {
+    private record LogWithoutGroup(ReplicatedGroup group, EntryId checkpoint, long last) implements EntryLog {
         @Override
         public void forEachAfter(long checkpointIndex, Visitor visitor) throws IOException {
-            IntactEntries.visit(group, checkpoint, visitor);
+            IntactEntries.visit(group, checkpoint, (id, command) -> {
+                if (id.index() <= last) {
+                    visitor.visit(id, command);
+                }
+            });
         }
 
         @Override

@@ -1,5 +1,8 @@
 package io.holdfast.node.admin;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import io.holdfast.v1.DroppedRecords;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -218,15 +221,17 @@ final class RecoveryOperations {
     }
 
     private CompletableFuture<FinishRecoveryResponse> finish(RequestContext context, FinishRecoveryRequest request) {
+        Queue<DroppedRecords> dropped = new ConcurrentLinkedQueue<>();
         return metadata.current(context.left())
                 .thenCompose(image -> GrpcFutures.all(image.nodes().values().stream()
                         .filter(row -> image.supports(FeatureLevel.THIRD)
                                 && !image.clusterNodes().isRemoved(row))
-                        .map(row -> abortForgotten(context, row))
+                        .map(row -> abortForgotten(context, row).thenAccept(answer -> dropped.addAll(answer.getDroppedList())))
                         .toList()))
                 .thenCompose(all -> metadata.current(context.left()))
                 .thenApply(image -> FinishRecoveryResponse.newBuilder()
                         .setHeader(node.headers().header())
+                        .addAllDropped(dropped)
                         .addAllAborted(image.recoveries().forgotten())
                         .build());
     }

@@ -166,9 +166,9 @@ final class RecoveryPlanner {
                             + ", or name it as lost: it does not answer, and may have the newest records"));
             add(topic, p, best);
             replicas.stream()
-                    .filter(RecoveryPlanner::isStopped)
+                    .filter(one -> isStopped(one) || one.getSurvivor().getIsDamaged())
                     .forEach(one -> damage.add("The replica of " + topic.getName() + "/" + p + " on node "
-                            + one.getSurvivor().getNodeId() + " is damaged: " + one.getStoppedBy()));
+                            + one.getSurvivor().getNodeId() + " is damaged" + (isStopped(one) ? ": " + one.getStoppedBy() : ".")));
         }
     }
 
@@ -177,6 +177,9 @@ final class RecoveryPlanner {
         if (Recoveries.isUnderWay(partition)) {
             List<Integer> awaited = Recoveries.awaitedNodes(image, partition.getRecovery());
             return awaited.isEmpty() || awaited.stream().anyMatch(this::isGone);
+        }
+        if (best != null && isOnlyCopyDamaged(partition, best, replicas)) {
+            return true;
         }
         boolean hasLostVoter = best != null
                 && best.getVoterSetsList().stream()
@@ -190,6 +193,13 @@ final class RecoveryPlanner {
         return best == null
                 || best.getVoterSetsList().stream()
                         .anyMatch(voters -> 2 * votes(voters, replicas) <= voters.getNamesCount());
+    }
+
+    /** Such a partition takes writes, but its readers cannot pass the damage, and no other node can copy it. */
+    private boolean isOnlyCopyDamaged(PartitionAssignment partition, ListedSurvivor best, List<ListedSurvivor> replicas) {
+        return best.getSurvivor().getIsDamaged()
+                && replicas.stream().allMatch(one -> one.equals(best) || isStopped(one))
+                && Recoveries.holders(partition).stream().noneMatch(this::isAway);
     }
 
     /** A stopped replica can still name the last leader that it knew. */
@@ -266,6 +276,7 @@ final class RecoveryPlanner {
             plan.addWarnings((damage.size() - DAMAGE_SHOWN) + " more replicas are damaged.");
         }
         plan.addWarnings("Records after the last offset of a survivor are lost, also acknowledged ones.")
+                .addWarnings("Records that are damaged in a survivor are lost. The command then lists their offsets.")
                 .addWarnings(
                         "Settlements, committed offsets, sessions and retained messages go back to what the survivor has. Consumers can get records again.")
                 .addWarnings("Transactions whose decision is lost are aborted. The last transactions can be partial.");

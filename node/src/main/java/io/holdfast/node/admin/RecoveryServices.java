@@ -51,7 +51,7 @@ public final class RecoveryServices {
                         .unary(
                                 RecoveryNodeServiceGrpc.getAbortForgottenMethod(),
                                 (context, request) -> opened.thenCompose(ok -> transactions.abortAll())
-                                        .thenApply(ok -> AbortForgottenResponse.getDefaultInstance()))
+                                        .thenApply(ok -> AbortForgottenResponse.newBuilder().addAllDropped(replicas.dropped()).build()))
                         .build());
     }
 

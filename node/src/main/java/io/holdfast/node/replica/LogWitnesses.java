@@ -52,13 +52,13 @@ public final class LogWitnesses {
         if (row == null || !row.getOpened()) {
             return;
         }
-        if (!hosts.use(group, LocalReplicas.engineOf(replica)).exists(group)) {
-            throw new DamagedLogException("its Raft log and votes are missing");
-        }
-        Applied before = applied.get(group);
         // The shared engine applies an entry that other members have flushed, before it flushes the entry itself.
-        if (before != null && !replica.hasSharedLog()) {
-            EntryId end = new SurvivingReplica(partitions, replica).storedEnd();
+        Applied before = replica.hasSharedLog() ? null : applied.get(group);
+        if (before == null && hosts.use(group, LocalReplicas.engineOf(replica)).exists(group)) {
+            return;
+        }
+        EntryId end = new SurvivingReplica(partitions, replica).storedEnd(); // fails if the log is missing
+        if (before != null) {
             boolean awaitsFirstCopy = end.equals(EntryId.NONE)
                     && row.getPeersList().stream()
                             .noneMatch(

@@ -1,5 +1,10 @@
 package io.holdfast.node.replica;
 
+import java.util.List;
+import java.util.ArrayList;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.v1.DroppedRecords;
+import io.holdfast.internal.v1.TopicRow;
 import com.google.common.collect.MapMaker;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
@@ -33,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaRecoveries {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecoveries.class);
     private static final long CHECKPOINT_SECONDS = 10;
+    private static final int RANGES_LISTED = 1_000;
 
     private final LocalReplicas replicas;
     private final GroupHosts hosts;
@@ -41,6 +47,8 @@ public final class ReplicaRecoveries {
     private final ClusterState state;
     private final Map<PartitionReplica, Verified> verified =
             new MapMaker().weakKeys().makeMap();
+
+    private final Map<PartitionReplica, List<OffsetRange>> dropped = new MapMaker().weakKeys().makeMap();
 
     /** The files of a sealed replica, apart from the entries after damage of its Raft log. */
     private enum Verified {
@@ -197,6 +205,10 @@ public final class ReplicaRecoveries {
             replica.log().verify(true); // it can take hours, for which a plan must not wait
             verified.put(replica, Verified.INTACT);
         } catch (DamagedLogException | IllegalStateException e) {
+            // A recovery can drop the damaged records. To give up all of them, the operator must accept an empty partition.
+            if (e instanceof DamagedLogException && partitions.lastWrittenMs(group) != 0) {
+                verified.put(replica, Verified.DAMAGED);
+            }
             LOG.error("the surviving replica of {} is damaged: {}", group, e.getMessage());
             state.damaged().add(group, String.valueOf(e.getMessage()));
         }
@@ -221,8 +233,12 @@ public final class ReplicaRecoveries {
                 return;
             }
             Peer self = MetadataImage.peer(identity.self());
-            new SurvivingReplica(partitions, replica)
+            List<OffsetRange> lost = new SurvivingReplica(partitions, replica)
                     .continueAlone(partition, hosts.use(group, LocalReplicas.engineOf(replica)), self);
+            dropped.put(replica, lost);
+            if (!lost.isEmpty()) {
+                LOG.error("{} has lost the damaged records in {}", group, lost);
+            }
             identity.storeReplica(
                     group,
                     row(replica).toBuilder()
@@ -242,8 +258,25 @@ public final class ReplicaRecoveries {
                     Recoveries.isLossless(partition) ? recovery.getSurvivor().getEndOffset() : recovery.getOffset());
         }
         replica.activate();
-        if (recovery.getSurvivor().getIsDamaged()) {
-            replica.log().verify(true); // reports the damage that stays
-        }
+    }
+
+    /** The damaged records that the last recoveries since the start have dropped. */
+    public List<DroppedRecords> dropped() {
+        List<DroppedRecords> all = new ArrayList<>();
+        dropped.forEach((replica, ranges) -> {
+            GroupId group = replica.group().group();
+            TopicRow topic = state.image().topic(group.topicId());
+            if (topic != null) {
+                ranges.stream()
+                        .limit(RANGES_LISTED)
+                        .forEach(range -> all.add(DroppedRecords.newBuilder()
+                                .setTopic(topic.getName())
+                                .setPartition(group.partition())
+                                .setFromOffset(range.from())
+                                .setUntilOffset(range.until())
+                                .build()));
+            }
+        });
+        return all;
     }
 }

@@ -297,6 +297,19 @@ final class Segment implements Closeable {
         return at + FrameHeader.BYTES;
     }
 
+    /** Adds a batch of another segment, in a frame of its own. */
+    void addBatch(BatchEntry entry, ByteBuffer batch) throws IOException {
+        long at = write(FrameHeader.of(new FrameId(entry.raftIndex(), entry.term()), batch), batch, WriteBuffers.NONE);
+        addEntry(entry.at(at, entry.batchBytes(), entry.batchCrc()), WriteBuffers.NONE);
+    }
+
+    /** Returns when all that {@link #addBatch} has added is on disk. */
+    void complete() throws IOException {
+        applied(size());
+        force();
+        forceIndex();
+    }
+
     void force() throws IOException {
         data.force();
         if (!areNamesFlushed) {

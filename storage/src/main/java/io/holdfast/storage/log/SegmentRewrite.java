@@ -187,20 +187,15 @@ public final class SegmentRewrite {
                 at = slice.nextOffset();
             }
         }
-        fresh.applied(fresh.size());
-        fresh.force();
-        fresh.forceIndex();
+        fresh.complete();
         return true;
     }
 
     private static void copy(LogSlice slice, Segment to) throws IOException {
         for (LogSlice.Part part : slice.parts()) {
-            BatchEntry entry = part.entry();
             ByteBuffer batch = part.bytes();
             RecordBatch.stamp(batch, 0, 0); // the log stores batches without these fields
-            long at = to.write(
-                    FrameHeader.of(new FrameId(entry.raftIndex(), entry.term()), batch), batch, WriteBuffers.NONE);
-            to.addEntry(entry.at(at, entry.batchBytes(), entry.batchCrc()), WriteBuffers.NONE);
+            to.addBatch(part.entry(), batch);
         }
     }
 

@@ -88,7 +88,7 @@ public final class GroupLogStore implements LogStore {
     /** See {@link io.holdfast.consensus.raft.ReplicatedGroup#storedEnd}. */
     public EntryId end(EntryId checkpoint) throws IOException {
         if (!Files.isDirectory(folder)) {
-            throw new DamagedLogException(folder + " is missing");
+            throw new DamagedLogException("its Raft log and votes are missing in " + folder);
         }
         JournalEntries entries = inJournal();
         EntryId end = entries == null

@@ -1,5 +1,11 @@
 package io.holdfast.chaos;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+import io.holdfast.client.QueueSettings;
+import io.holdfast.client.QueueConsumer;
+import io.holdfast.client.QueueWorker;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,11 +26,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Killed nodes start with damaged journals. No checkpoint has the last records. */
+/** Killed nodes start with damaged journals or segments. No checkpoint has the last records. */
 @Tag("both-engines")
-class JournalDamageIT {
+class DamagedReplicasIT {
     private static final List<String> SETTINGS =
-            List.of("raft.checkpoint-interval=1h", "partitions.hibernate-after=1h");
+            List.of("raft.checkpoint-interval=1h", "partitions.hibernate-after=1h", "storage.segment-size=64KiB");
     private static final int BYTES = 200;
 
     private EmbeddedCluster cluster;
@@ -203,6 +209,55 @@ class JournalDamageIT {
         awaitDamaged(1, records);
         recover(awaitPlan());
         assertThat(records.publish(client, 1, BYTES)).isGreaterThan(1_000_000_000);
+        cluster.passed();
+    }
+
+    @Test
+    void shouldDropOnlyTheDamagedRecordsOfASingleNodesSegments() throws Exception {
+        start(1);
+        AcknowledgedRecords hidden = new AcknowledgedRecords(client, "hidden", 1);
+        AcknowledgedRecords stopped = new AcknowledgedRecords(client, "stopped", 1);
+        hidden.publish(client, 30, 10_000);
+        stopped.publish(client, 30, 10_000);
+        QueueSettings group = QueueSettings.builder("hidden", "workers").build();
+        try (QueueConsumer consumer = client.newQueueConsumer(group)) {
+            assertThat(consumer.poll(PATIENCE)).isNotNull(); // the group has now reached the first records
+        }
+        cluster.restart(1);
+        stopped.publish(client, 2, BYTES);
+        stopped.publish(client, 1, 200_000);
+        stopped.publish(client, 2, BYTES);
+        cluster.kill(1);
+        Path data = cluster.dataDirectory(1);
+        FileHarm.flip(FileHarm.segmentWith(data, hidden.values.get(0L)), hidden.values.get(0L));
+        FileHarm.flip(FileHarm.segmentWith(data, hidden.values.get(17L)), hidden.values.get(17L));
+        Files.delete(FileHarm.segmentWith(data, stopped.values.get(12L)));
+        Files.delete(FileHarm.segmentWith(data, stopped.values.get(32L)));
+        cluster.startKilled();
+        client.cluster().startScrub(cluster.address(1));
+        RecoveryAdmin admin = client.cluster().recovery();
+        RunningCluster.await("a plan for both", PATIENCE, () -> awaitPlan().partitions().size() == 2);
+
+        recover(awaitPlan());
+
+        List<RecoveryAdmin.Dropped> dropped = admin.dropped();
+        for (AcknowledgedRecords records : List.of(hidden, stopped)) {
+            assertThat(records.publish(client, 1, BYTES)).isGreaterThan(1_000_000_000);
+            assertThat(records.missing(client, cluster.address(1)))
+                    .containsExactlyElementsOf(dropped.stream()
+                            .filter(range -> range.topic().equals(records.topic))
+                            .flatMap(range -> LongStream.range(range.fromOffset(), range.untilOffset()).boxed())
+                            .toList());
+        }
+        assertThat(hidden.missing(client, cluster.address(1))).containsExactly(0L, 17L);
+        assertThat(stopped.missing(client, cluster.address(1))).contains(12L, 32L, 34L).doesNotContain(0L, 20L, 30L, 31L);
+        Set<Long> worked = ConcurrentHashMap.newKeySet();
+        try (QueueWorker worker = client.newQueueWorker(group, 1, record -> worked.add(record.offset()))) {
+            RunningCluster.await("the other records", PATIENCE, () -> worked.size() == 29 || worker.failure() != null);
+            assertThat(worker.failure()).isNull();
+        }
+        assertThat(admin.plan(List.of(), 0, false).partitions()).isEmpty();
+        assertThat(data.resolve("damaged")).isNotEmptyDirectory();
         cluster.passed();
     }
 }
