@@ -15,6 +15,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -55,6 +56,7 @@ public final class RatisMachine extends BaseStateMachine {
     private final GroupMachine machine;
     private final UnappliedEntries unapplied;
     private final LogStore store;
+    private final AtomicLong durableTerm = new AtomicLong(-1);
     /** The leader's request to copy a checkpoint. Set until the copy has failed or a leader has asked for its result. */
     private volatile @Nullable TermIndex toldToInstall;
 
@@ -89,6 +91,11 @@ public final class RatisMachine extends BaseStateMachine {
 
     public UnappliedEntries unapplied() {
         return unapplied;
+    }
+
+    /** The highest term that is known to survive a power failure; -1 after a start, because the last process may not have flushed it. */
+    public AtomicLong durableTerm() {
+        return durableTerm;
     }
 
     /** Keeps only new entries in memory, until they are applied. Call it before the group accepts messages. */

@@ -116,11 +116,22 @@ final class InboundCalls extends FrameReader {
         try {
             RaftGroupId group = check(request.getServerRequest());
             RaftServer.Division division = servers.division(group);
-            if (isFollowing(division.getInfo(), request) && !lanes.isBusy(group)) {
+            if (isFollowing(division.getInfo(), request)
+                    && DurableVotes.isDurable(division, request.getLeaderTerm())
+                    && !lanes.isBusy(group)) {
                 appendNow(call, division, request);
             } else {
-                lanes.run(group, () -> appendNow(call, division, request));
+                lanes.run(group, () -> appendInDurableTerm(call, division, request));
             }
+        } catch (IOException | RuntimeException e) {
+            fail(call, e);
+        }
+    }
+
+    private void appendInDurableTerm(long call, RaftServer.Division division, AppendEntriesRequestProto request) {
+        try {
+            DurableVotes.learn(division, request.getServerRequest(), request.getLeaderTerm());
+            appendNow(call, division, request);
         } catch (IOException | RuntimeException e) {
             fail(call, e);
         }
@@ -179,7 +190,9 @@ final class InboundCalls extends FrameReader {
                 ? servers.of(group).requestVote(request)
                 : unflushed.vote(
                         servers.division(group), () -> servers.of(group).requestVote(request));
-        if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
+        if (!request.getPreVote()
+                && (reply.getServerReply().getSuccess()
+                        || !DurableVotes.isDurable(servers.division(group), reply.getTerm()))) {
             DurableVotes.flush(servers.division(group));
         }
         boolean isNew = reply.getLastEntry().getTerm() == 0
@@ -216,6 +229,7 @@ final class InboundCalls extends FrameReader {
 
     private InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division division = servers.division(groupOf(request.getServerRequest()));
+        DurableVotes.learn(division, request.getServerRequest(), request.getLeaderTerm());
         InstallSnapshotReplyProto reply =
                 division.getRaftServer().installSnapshot(InstallRequests.checked(division, request));
         if (reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
