@@ -6,6 +6,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.ratis.files.KnownMembers;
 import io.holdfast.consensus.ratis.files.KnownVote;
+import io.holdfast.consensus.ratis.files.LogMark;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.FlushedMark;
 import io.holdfast.storage.log.PayloadGoneException;
@@ -61,7 +62,9 @@ public final class RatisMachine extends BaseStateMachine {
     private volatile @Nullable TermIndex toldToInstall;
 
     private volatile boolean closed;
-    private volatile @Nullable FlushedMark flushed;
+    /** Null if the log is in the journal. */
+    private volatile @Nullable LogMark flushed;
+
     private volatile @Nullable RaftStorage files;
     private volatile @Nullable PastTerms pastTerms;
 
@@ -135,9 +138,9 @@ public final class RatisMachine extends BaseStateMachine {
     }
 
     private void open(RaftServer server, RaftStorage storage) throws IOException {
-        KnownVote.check(storage);
-        KnownVote.copy(storage);
         Path folder = storage.getStorageDir().getRoot().toPath();
+        KnownVote.check(folder);
+        KnownVote.copy(storage);
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -151,10 +154,10 @@ public final class RatisMachine extends BaseStateMachine {
     private void prepareLog(RaftServer server, RaftStorage storage, Path folder) throws IOException {
         EntryId checkpoint = machine.checkpointed();
         long checkpointIndex = checkpoint == null ? -1 : checkpoint.index();
-        KnownMembers.check(storage, checkpointIndex);
+        KnownMembers.check(folder, checkpointIndex);
         KnownMembers.copy(storage);
         journalLog = store.open(server.getDivision(getGroupId()), machine);
-        flushed = new FlushedMark(folder);
+        flushed = journalLog == null ? new LogMark(folder) : null;
     }
 
     @Override
@@ -183,7 +186,7 @@ public final class RatisMachine extends BaseStateMachine {
         if (inJournal != null) {
             inJournal.stopStoring();
         }
-        FlushedMark mark = flushed;
+        LogMark mark = flushed;
         if (mark != null) {
             mark.close();
         }
@@ -243,26 +246,13 @@ public final class RatisMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Called before Ratis flushes its log. All applied entries were flushed earlier. */
-    @Override
-    public CompletableFuture<Void> flush(long index) {
-        FlushedMark mark = flushed;
-        if (mark != null) {
-            try {
-                mark.set(machine.lastApplied().index());
-            } catch (IOException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-        }
-        return CompletableFuture.completedFuture(null);
-    }
-
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext trx) {
         LogEntryProto entry = trx.getLogEntry();
         if (entry == null) {
             throw new IllegalStateException("a committed transaction has no entry");
         }
+        markFlushed(entry.getIndex());
         unapplied.removeUpTo(entry.getIndex());
         JournalLog inJournal = journalLog;
         if (inJournal != null) {
@@ -281,6 +271,20 @@ public final class RatisMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.valueOf(RaftBytes.of(result)));
     }
 
+    /** Ratis applies only flushed entries. The mark comes first, so that it covers each entry that this replica answers. */
+    private void markFlushed(long index) {
+        LogMark mark = flushed;
+        try {
+            if (mark != null) {
+                mark.set(index);
+            }
+        } catch (IOException e) {
+            if (!closed) {
+                machine.diskFailed(e);
+            }
+        }
+    }
+
     /** Applies the next entry unless it could block. If so, the same thread must then pass the entry through Ratis. */
     boolean tryApply(LogEntryProto entry) {
         boolean mayApply = entry.hasStateMachineLogEntry() && earlyFailure == null;
@@ -295,6 +299,7 @@ public final class RatisMachine extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        markFlushed(index);
         machine.skip(new EntryId(term, index), null);
     }
 

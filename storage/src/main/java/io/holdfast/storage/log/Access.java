@@ -14,9 +14,13 @@ enum Access {
     READ;
 
     FileChannel open(Path file) throws IOException {
-        return this == WRITE
-                ? FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : FileChannel.open(file, StandardOpenOption.READ);
+        try {
+            return this == WRITE
+                    ? FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                    : FileChannel.open(file, StandardOpenOption.READ);
+        } catch (IOException e) {
+            throw ReadErrors.of(file, e);
+        }
     }
 
     /**

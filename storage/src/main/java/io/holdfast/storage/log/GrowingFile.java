@@ -158,10 +158,8 @@ final class GrowingFile implements Closeable {
             try {
                 int until = into.isDirect() ? limit : Math.min(limit, into.position() + PIECE_BYTES);
                 n = channel.read(into.limit(until), at);
-            } catch (ClosedChannelException e) {
-                throw e;
-            } catch (IOException e) { // a bad sector
-                throw new DamagedLogException(file + " cannot be read at " + at + ": " + e.getMessage());
+            } catch (IOException e) {
+                throw ReadErrors.of(file, e);
             }
             if (n < 0) {
                 throw new DamagedLogException(file + " ends at " + at + ", " + into.remaining() + " bytes too early");

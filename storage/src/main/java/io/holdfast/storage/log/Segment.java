@@ -93,7 +93,8 @@ final class Segment implements Closeable {
         Path file = name.in(directory, DATA_SUFFIX);
         Path indexFile = name.in(directory, INDEX_SUFFIX);
         if (!Files.exists(file) || (state != null && !Files.exists(indexFile))) {
-            throw new DamagedLogException("the checkpoint names " + file + " but it is not there");
+            throw new DamagedLogException(
+                    "the checkpoint names " + (Files.exists(file) ? indexFile : file) + " but it is not there");
         }
         FileChannel channel = access.open(file);
         boolean opened = false;

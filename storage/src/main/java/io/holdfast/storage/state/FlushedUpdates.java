@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -30,7 +32,7 @@ final class FlushedUpdates {
 
     /** @throws DamagedLogException if an update is missing that was flushed */
     static void check(Path directory) throws IOException, RocksDBException {
-        long flushed = FlushedMark.read(directory);
+        long flushed = mark(directory);
         if (flushed == FlushedMark.NONE) {
             try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
                 for (Path log : logs) {
@@ -44,17 +46,41 @@ final class FlushedUpdates {
         }
         long last = lastUpdate(directory, directory);
         if (last < flushed) {
-            throw StateTables.damaged(directory, "they end with update " + last + ", but " + flushed + " was flushed");
+            throw StateTables.damaged(
+                    directory, files(directory) + " end with update " + last + ", but " + flushed + " was flushed");
         }
-        Path noLogs = Files.createDirectories(directory.resolve("empty"));
-        long inTables = lastUpdate(directory, noLogs);
-        Files.delete(noLogs);
+        long inTables = lastInTables(directory);
         long firstLogged = firstLogged(directory);
         // A higher number was never flushed, and may be the remains of an interrupted write.
         if (firstLogged > inTables + 1 && firstLogged <= flushed) {
             throw StateTables.damaged(
-                    directory, "updates " + (inTables + 1) + " to " + (firstLogged - 1) + " are missing");
+                    directory, files(directory) + " lack the updates " + (inTables + 1) + " to " + (firstLogged - 1));
         }
+    }
+
+    static long mark(Path directory) throws IOException {
+        try {
+            return FlushedMark.read(directory);
+        } catch (IOException e) {
+            throw StateTables.unreadable(directory, directory.resolve("flushed"), e);
+        }
+    }
+
+    /** The files that can lose updates without an error of RocksDB. */
+    private static String files(Path directory) throws IOException {
+        Set<String> names = new TreeSet<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{*.log,MANIFEST-*}")) {
+            files.forEach(file -> names.add(file.getFileName().toString()));
+        }
+        return "the files " + names;
+    }
+
+    /** The number of the last update that the tables have without their write-ahead logs. */
+    static long lastInTables(Path directory) throws IOException, RocksDBException {
+        Path noLogs = Files.createDirectories(directory.resolve("empty"));
+        long last = lastUpdate(directory, noLogs);
+        Files.delete(noLogs);
+        return last;
     }
 
     /** The number of the last update that the tables have, together with the write-ahead logs in a folder. */
@@ -72,7 +98,7 @@ final class FlushedUpdates {
     }
 
     /** The number of the first update in any write-ahead log; {@code Long.MAX_VALUE} if they are empty. */
-    private static long firstLogged(Path directory) throws IOException {
+    static long firstLogged(Path directory) throws IOException {
         long first = Long.MAX_VALUE;
         try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
             for (Path log : logs) {
@@ -82,6 +108,8 @@ final class FlushedUpdates {
                         first = Math.min(
                                 first, start.order(ByteOrder.LITTLE_ENDIAN).getLong(FIRST_NUMBER_AT));
                     }
+                } catch (IOException e) {
+                    throw StateTables.unreadable(directory, log, e);
                 }
             }
         }

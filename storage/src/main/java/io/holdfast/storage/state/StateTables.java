@@ -3,6 +3,7 @@ package io.holdfast.storage.state;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.FailedWriteException;
 import io.holdfast.storage.log.FlushedMark;
+import io.holdfast.storage.log.ReadErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,6 +120,18 @@ public final class StateTables implements Closeable {
         } catch (IOException e) {
             tables.close();
             throw e;
+        }
+    }
+
+    /**
+     * Checks that tables which exist have their {@link FlushedMark}. For tables that a version with marks has opened before: it has flushed
+     * the mark before its first update.
+     *
+     * @throws DamagedLogException if they lack it, so that a loss of their last updates would go unnoticed
+     */
+    public static void checkMarked(Path directory) throws IOException {
+        if (Files.exists(directory.resolve("CURRENT")) && FlushedUpdates.mark(directory) == FlushedMark.NONE) {
+            throw damaged(directory, "the file 'flushed' is missing or damaged");
         }
     }
 
@@ -323,11 +336,12 @@ public final class StateTables implements Closeable {
         }
     }
 
-    private static IOException failed(String what, Path directory, RocksDBException e) {
+    static IOException failed(String what, Path directory, RocksDBException e) {
         String message = String.valueOf(e.getMessage());
         Status status = e.getStatus();
         // RocksDB has no codes of their own for a file, or a table in the manifest, that is gone.
         boolean isDamage = (status != null && status.getCode() == Status.Code.Corruption)
+                || ReadErrors.isOfTheDisk(e)
                 || message.contains("No such file")
                 || message.contains("Column family not found");
         return isDamage
@@ -336,10 +350,16 @@ public final class StateTables implements Closeable {
     }
 
     static DamagedLogException damaged(Path directory, String what) {
-        return new DamagedLogException(
-                "the state tables in " + directory + " are damaged, so this node may have forgotten"
-                        + " records. Start it with an empty data directory, so that it gets new copies; if no other node has"
-                        + " them, restore a backup: " + what);
+        return new DamagedLogException("stop the node, and run 'holdfast node repair " + directory.getParent()
+                + "': the state tables in " + directory + " are damaged, so it may have forgotten records: " + what);
+    }
+
+    /** For a file of the tables that RocksDB has not read itself. */
+    static IOException unreadable(Path directory, Path file, IOException failure) {
+        IOException translated = ReadErrors.of(file, failure);
+        return translated instanceof DamagedLogException && !(failure instanceof DamagedLogException)
+                ? damaged(directory, String.valueOf(translated.getMessage()))
+                : failure;
     }
 
     private static boolean startsWith(byte[] key, byte[] prefix) {

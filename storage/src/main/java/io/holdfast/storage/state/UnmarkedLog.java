@@ -57,6 +57,8 @@ final class UnmarkedLog {
                 check(ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN), position);
                 position += block.length;
             }
+        } catch (IOException e) {
+            throw StateTables.unreadable(directory, file, e);
         }
     }
 

@@ -205,7 +205,7 @@ class StateTablesTest {
         try (StateTables tables = open()) {
             assertThat(rows(tables, "")).as(damage).isEqualTo(written);
         } catch (IOException e) {
-            assertThat(e).as(damage).hasMessageContaining("Start it with an empty data directory");
+            assertThat(e).as(damage).hasMessageContaining("holdfast node repair");
             assertThatThrownBy(this::open).as("%s, at the next start", damage).isInstanceOf(DamagedLogException.class);
         }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.ratis.files;
 
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.ReadErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,8 @@ public final class KnownMembers {
         Path file = folder(storage).resolve(FILE);
         synchronized (storage) {
             if (Files.exists(file)) {
-                byte[] bytes = Files.readAllBytes(file);
-                copyOf(storage).write(LogEntryProto.parseFrom(bytes).getIndex() + "_" + NamedCopy.checksum(bytes));
+                byte[] bytes = ReadErrors.readAll(file);
+                copyIn(folder(storage)).write(LogEntryProto.parseFrom(bytes).getIndex() + "_" + NamedCopy.checksum(bytes));
             }
         }
     }
@@ -35,18 +36,20 @@ public final class KnownMembers {
     /**
      * Checks the file against its checksum.
      *
+     * @param group folder of the group
      * @param checkpointIndex the last entry of the replica's checkpoint; -1 if it has none. The Raft log has all later changes
      * @throws DamagedLogException if the file is damaged
      */
-    public static void check(RaftStorage storage, long checkpointIndex) throws IOException {
-        String copy = copyOf(storage).read();
+    public static void check(Path group, long checkpointIndex) throws IOException {
+        Path current = group.resolve("current");
+        String copy = copyIn(current).read();
         if (copy == null) { // the group is new, or was created by an earlier version
             return;
         }
         int separator = copy.indexOf('_');
         long index = Long.parseLong(copy.substring(0, separator));
-        Path file = folder(storage).resolve(FILE);
-        byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        Path file = current.resolve(FILE);
+        byte[] bytes = Files.exists(file) ? ReadErrors.readAll(file) : new byte[0];
         long stored = indexOf(bytes);
         boolean isOtherChange = stored > index || (stored < index && stored > checkpointIndex);
         if (!isOtherChange && !NamedCopy.checksum(bytes).equals(copy.substring(separator + 1))) {
@@ -64,8 +67,8 @@ public final class KnownMembers {
         }
     }
 
-    private static NamedCopy copyOf(RaftStorage storage) {
-        return new NamedCopy(folder(storage), "members");
+    private static NamedCopy copyIn(Path current) {
+        return new NamedCopy(current, "members");
     }
 
     private static Path folder(RaftStorage storage) {

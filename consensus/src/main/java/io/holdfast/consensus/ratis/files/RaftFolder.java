@@ -1,14 +1,17 @@
 package io.holdfast.consensus.ratis.files;
 
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
+import org.jspecify.annotations.Nullable;
 
 /** Ratis' folder of a replica. */
 public final class RaftFolder {
@@ -16,6 +19,35 @@ public final class RaftFolder {
 
     public static Path of(Path storage, GroupId group) {
         return storage.resolve(group.uuid().toString());
+    }
+
+    /** Whether it has the file with the term and the vote. Ratis would take a folder without files for that of a new replica. */
+    public static boolean hasVote(Path folder) {
+        return !Files.notExists(KnownVote.fileIn(folder));
+    }
+
+    /**
+     * Checks all files of a closed replica whose log is in Ratis' files. Changes nothing.
+     *
+     * @param checkpointIndex -1 if the replica has no checkpoint
+     * @throws DamagedLogException if the replica would not open
+     */
+    public static void verify(Path folder, long checkpointIndex) throws IOException {
+        KnownVote.check(folder);
+        KnownMembers.check(folder, checkpointIndex);
+        RaftLogFiles.forEachAfter(folder, checkpointIndex, entry -> {});
+        RaftLogFiles.verify(folder);
+    }
+
+    /** Looks for the damaged file after Ratis has failed to read the folder, because its errors name none. Null if none is found. */
+    public static @Nullable DamagedLogException findDamage(Path folder) {
+        try {
+            KnownVote.check(folder);
+            RaftLogFiles.verify(folder);
+            return null;
+        } catch (IOException e) {
+            return e instanceof DamagedLogException damage ? damage : null;
+        }
     }
 
     /** Creates it with a vote and without a log, for a replica from another engine. It is on disk when this returns. */

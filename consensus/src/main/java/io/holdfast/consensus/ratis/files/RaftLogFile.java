@@ -1,6 +1,7 @@
 package io.holdfast.consensus.ratis.files;
 
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.ReadErrors;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -35,7 +36,7 @@ public record RaftLogFile(
      *
      * @param index of the last entry
      * @param position byte after the last entry
-     * @param torn whether a power failure left part of another entry after {@code position}
+     * @param torn whether other bytes than zeros follow {@code position}, as when a power failure left part of another entry
      */
     record End(long index, int position, boolean torn) {}
 
@@ -57,7 +58,7 @@ public record RaftLogFile(
      * @throws DamagedLogException if an entry is unreadable and the bytes show that it was once flushed
      */
     public End read(Consumer<LogEntryProto> consumer) throws IOException {
-        byte[] bytes = Files.readAllBytes(path);
+        byte[] bytes = ReadErrors.readAll(path);
         int headerBytes = Arrays.mismatch(bytes, HEADER);
         if (headerBytes >= 0 && headerBytes < HEADER.length) {
             if (lastIndex == null && TornEntry.isZero(bytes, headerBytes, bytes.length)) {
@@ -80,7 +81,7 @@ public record RaftLogFile(
             at = end;
             next++;
         }
-        boolean torn = lastIndex == null && !TornEntry.isZero(bytes, at, bytes.length);
+        boolean torn = !TornEntry.isZero(bytes, at, bytes.length);
         boolean ends = next > firstIndex && at == bytes.length; // Ratis truncates a file before it renames it
         if (lastIndex != null ? next <= lastIndex && !ends : torn && !TornEntry.isAt(bytes, at, next)) {
             throw new DamagedLogException("entry " + next + " at byte " + at + " of " + path + " is damaged");

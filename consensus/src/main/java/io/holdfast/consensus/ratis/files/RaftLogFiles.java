@@ -137,9 +137,10 @@ public final class RaftLogFiles {
             });
             next = Math.max(next, end.index() + 1);
         }
-        long flushed = FlushedMark.read(group);
+        long flushed = LogMark.read(group);
         if (next <= flushed || (end.torn() && end.index() < checkpoint)) {
-            throw new DamagedLogException("the Raft log in " + group + " is readable up to entry " + end.index()
+            Path last = files.isEmpty() ? group : files.get(files.size() - 1).path();
+            throw new DamagedLogException("the Raft log in " + last + " is readable up to entry " + end.index()
                     + ", but was flushed up to " + Math.max(flushed, checkpoint));
         }
         return end;
@@ -154,6 +155,15 @@ public final class RaftLogFiles {
     private static boolean isNext(RaftLogFile file, RaftLogFile next) {
         Long last = file.lastIndex();
         return last != null && last + 1 == next.firstIndex();
+    }
+
+    /** Reads all files, as Ratis does when it opens the log. So it also finds damage before the checkpoint. */
+    static void verify(Path group) throws IOException {
+        for (RaftLogFile file : files(group)) {
+            if (file.read(entry -> {}).torn() && file.lastIndex() != null) {
+                throw new DamagedLogException(file.path() + " has other bytes after its last entry");
+            }
+        }
     }
 
     public static boolean exist(Path group) throws IOException {

@@ -32,6 +32,7 @@ import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.ratis.transport.TransportType;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
 import io.netty.channel.Channel;
 import java.io.Closeable;
@@ -228,7 +229,7 @@ public final class RatisHost implements GroupHost, Closeable {
 
     @Override
     public boolean exists(GroupId group) {
-        return Files.isDirectory(folder(group));
+        return RaftFolder.hasVote(folder(group));
     }
 
     public JournalHealth journalHealth() {
@@ -281,7 +282,7 @@ public final class RatisHost implements GroupHost, Closeable {
         machines.put(group, running);
         boolean format = !exists(group);
         if (format) {
-            store(group).delete(); // in case the folder was lost
+            delete(group); // the remains of an interrupted creation or deletion
         }
         RaftServer server = serverOf(RatisIds.of(group));
         opening.readLock().lock();
@@ -296,12 +297,7 @@ public final class RatisHost implements GroupHost, Closeable {
             machines.remove(group);
             running.closeAfter(e);
             store(group).closed();
-            throw running.getLifeCycleState() == LifeCycle.State.RUNNING // Ratis opens the log after the machine
-                    ? new IOException(
-                            "cannot read the Raft log in " + folder(group) + ": "
-                                    + Throwables.getRootCause(e).getMessage(),
-                            e)
-                    : e;
+            throw explained(group, running, e);
         } finally {
             opening.readLock().unlock();
         }
@@ -319,6 +315,22 @@ public final class RatisHost implements GroupHost, Closeable {
             lengths.add(group, log, new RatisRequests(server, group, self, clientId, callIds)::checkpoint);
         }
         return division;
+    }
+
+    private IOException explained(GroupId group, RatisMachine running, IOException failedStart) {
+        DamagedLogException damage = DamagedLogException.in(failedStart);
+        if (damage == null && exists(group)) {
+            damage = RaftFolder.findDamage(folder(group));
+        }
+        if (damage != null) {
+            return damage;
+        }
+        return running.getLifeCycleState() == LifeCycle.State.RUNNING // Ratis opens the log after the machine
+                ? new IOException(
+                        "cannot read the Raft log in " + folder(group) + ": "
+                                + Throwables.getRootCause(failedStart).getMessage(),
+                        failedStart)
+                : failedStart;
     }
 
     /** Accepts messages for an open group from now on. */
@@ -342,7 +354,7 @@ public final class RatisHost implements GroupHost, Closeable {
     /** Deletes the Raft log and votes of a closed replica. */
     void delete(GroupId group) throws IOException {
         store(group).delete();
-        if (exists(group)) {
+        if (Files.exists(folder(group))) {
             DurableDirectory.deleteTree(folder(group));
             DurableDirectory.force(storage);
         }

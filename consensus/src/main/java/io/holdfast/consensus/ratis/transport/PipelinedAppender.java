@@ -5,6 +5,9 @@ import io.holdfast.consensus.ratis.DivisionInternals;
 import io.holdfast.consensus.ratis.InlineCommit;
 import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.RatisMachine;
+import io.holdfast.consensus.ratis.files.RaftFolder;
+import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.ReadErrors;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
@@ -270,9 +273,13 @@ final class PipelinedAppender extends LogAppenderBase {
     private void withdrawIfDamaged(Throwable failure) {
         GroupMachine machine = RatisMachine.of(getServer()).machine();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (machine.groupId().isPartition()
-                    && (cause instanceof ChecksumException || cause instanceof CorruptedFileException)) {
-                machine.withdraw(cause);
+            if (cause instanceof ChecksumException
+                    || cause instanceof CorruptedFileException
+                    || ReadErrors.isOfTheDisk(cause)) {
+                DamagedLogException named = RaftFolder.findDamage(
+                        getServer().getRaftStorage().getStorageDir().getRoot().toPath());
+                machine.withdraw(named == null ? cause : named);
+                return;
             }
         }
     }

@@ -91,7 +91,7 @@ class KnownMembersTest {
 
     private void check(long checkpointIndex) throws IOException {
         try (RaftStorage storage = log.storage()) {
-            KnownMembers.check(storage, checkpointIndex);
+            KnownMembers.check(storage.getStorageDir().getRoot().toPath(), checkpointIndex);
         }
     }
 }

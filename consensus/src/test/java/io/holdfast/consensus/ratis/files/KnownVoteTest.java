@@ -67,7 +67,7 @@ class KnownVoteTest {
                 Files.write(meta, flipped);
                 try (RaftStorage storage =
                         SavedLog.storage(folder.resolve(GROUP.uuid().toString()))) {
-                    KnownVote.check(storage);
+                    KnownVote.check(folder.resolve(GROUP.uuid().toString()));
                     assertThat(storage.getMetadataFile().getMetadata().getTerm())
                             .as(new String(flipped, ISO_8859_1))
                             .isGreaterThan(TERM);
