@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "node",
         addMethodSubcommands = false,
-        subcommands = {NodeReadyCommand.class, NodeRecoverCommand.class},
+        subcommands = {NodeReadyCommand.class, NodeRecoverCommand.class, NodeRepairCommand.class},
         description = {
             "Lists nodes, and takes nodes out of service or out of the cluster.",
             "",

@@ -62,6 +62,10 @@ final class NodeRecoverCommand implements Callable<Integer> {
         if (node.isRecovered()) {
             Output.line("The metadata are recovered already.");
         } else {
+            String damage = node.damage();
+            if (damage != null) {
+                Output.line("damaged: " + damage);
+            }
             print(node.plan());
             if (!isConfirmed) {
                 Output.line(

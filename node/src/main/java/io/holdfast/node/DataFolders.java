@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 
 /** The folders of a data directory that a node creates only after it has stored its cluster in the state tables. */
 final class DataFolders {
+    /** The state tables themselves. */
+    static final String STATE = "state";
+
     static final String RAFT = "raft";
     static final String JOURNAL = "journal";
     static final String PARTITIONS = "partitions";
@@ -20,16 +23,14 @@ final class DataFolders {
 
     /** @throws ConfigException if the state tables are new, but the rest of the directory is not */
     static void checkHaveOwner(Path data, NodeIdentity identity) throws IOException {
-        if (!identity.clusterId().isEmpty()) {
-            return;
+        if (identity.clusterId().isEmpty() && haveData(data)) {
+            throw new ConfigException("run 'holdfast node repair " + data + "': the directory has data, but the state"
+                    + " tables that belong to it are missing in " + data.resolve(STATE));
         }
-        for (String part : List.of(RAFT, JOURNAL, PARTITIONS)) {
-            if (hasFiles(data.resolve(part))) {
-                throw new ConfigException("restore the folder 'state' of " + data + ", or move the whole directory away"
-                        + " so that the node copies its replicas from other nodes: '" + part + "' has data, but the"
-                        + " state tables that belong to it are missing");
-            }
-        }
+    }
+
+    static boolean haveData(Path data) throws IOException {
+        return hasFiles(data.resolve(RAFT)) || hasFiles(data.resolve(JOURNAL)) || hasFiles(data.resolve(PARTITIONS));
     }
 
     /** Empty folders may be mount points. */

@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,14 +53,42 @@ final class DataFormat {
         if (level > 0) {
             return new DataFormat(data, level);
         }
-        if (Files.exists(data.resolve("state"))) {
+        if (isMissing(data)) {
+            throw new ConfigException("run 'holdfast node repair " + data + "': the file " + data.resolve(AT_LEVEL_1)
+                    + "* is missing, which names the format of the other files");
+        }
+        if (Files.exists(data.resolve(DataFolders.STATE))) {
             throw new ConfigException(
                     "the files in " + data + " were written by another version, and this one cannot read them:"
                             + " install that version again, or move the data with 'holdfast backup' (docs/operate/upgrade.md)");
         }
-        Files.createFile(data.resolve(AT_LEVEL_1));
+        return create(data, 1);
+    }
+
+    /** Whether the directory has been used, but names no format at all. */
+    static boolean isMissing(Path data) throws IOException {
+        try (Stream<Path> files = Files.list(data)) {
+            return Files.exists(data.resolve(DataFolders.STATE)) && files.noneMatch(DataFormat::isFormatFile);
+        }
+    }
+
+    static boolean isFormatFile(Path file) {
+        return file.getFileName().toString().matches("format-\\d.*");
+    }
+
+    static DataFormat create(Path data, int level) throws IOException {
+        Files.createFile(data.resolve(name(level)));
         DurableDirectory.force(data);
-        return new DataFormat(data, 1);
+        return new DataFormat(data, level);
+    }
+
+    /** Opens the state tables of the directory. Each version from feature level 2 on has given them a mark. */
+    StateTables openTables(Path libraries) throws IOException {
+        Path tables = data.resolve(DataFolders.STATE);
+        if (supports(FeatureLevel.SECOND)) {
+            StateTables.checkMarked(tables);
+        }
+        return StateTables.open(tables, libraries);
     }
 
     /** 0 for any other file. */

@@ -114,7 +114,7 @@ public final class Node implements Closeable {
                         base.channels,
                         groups.metadata,
                         state)
-                .run(formation.founder());
+                .run(formation.founder() && !groups.hadDamagedMetadata);
         catchUp(new MetadataLoad(groups.metadataClient, state, base.threads.timer));
 
         if (base.identity.isRecovering()) { // before the reconciler, which would delete these replicas

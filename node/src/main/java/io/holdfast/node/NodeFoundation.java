@@ -87,7 +87,7 @@ final class NodeFoundation {
                 memory.bytesMax(MemoryKind.DIRECT) >> 20);
         try (NativeFolder libraries = NativeFolder.of(data)) {
             NativeLibraries.loadAll(libraries.path());
-            tables = steps.started("state tables", StateTables.open(data.resolve("state"), libraries.path()));
+            tables = steps.started("state tables", format.openTables(libraries.path()));
         }
         identity = NodeIdentity.open(tables, configured(config, version));
         DataFolders.checkHaveOwner(data, identity);

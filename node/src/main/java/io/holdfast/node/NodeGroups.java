@@ -13,7 +13,9 @@ import io.holdfast.consensus.partition.PayloadReaders;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.RecordCache;
 import io.holdfast.consensus.raft.ClosedLog;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.ratis.RatisMember;
+import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.consensus.ratis.transport.TransportTls;
@@ -26,8 +28,10 @@ import io.holdfast.node.consumer.ImageTopics;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.node.metadata.MetadataFolder;
 import io.holdfast.node.metadata.MetadataFollower;
 import io.holdfast.node.metadata.MetadataOpening;
+import io.holdfast.node.metadata.MetadataRepair;
 import io.holdfast.node.peer.RemoteCheckpoints;
 import io.holdfast.node.placement.EngineMove;
 import io.holdfast.node.placement.EngineMover;
@@ -54,6 +58,9 @@ import java.util.function.IntFunction;
 final class NodeGroups {
 
     final MetadataReplica metadata;
+    /** Whether the start has found the replica of the metadata damaged. */
+    final boolean hadDamagedMetadata;
+
     final MetadataClient metadataClient;
     final ParentGates gates;
     final ImagePolicies policies;
@@ -76,7 +83,7 @@ final class NodeGroups {
             ClusterState state,
             Steps steps,
             Consumer<String> onFatal)
-            throws IOException {
+            throws IOException, InterruptedException {
         NodeConfig config = base.config;
         NodeThreads threads = base.threads;
         NodeRow self = base.identity.self();
@@ -110,14 +117,16 @@ final class NodeGroups {
                 new GroupHosts(raft, sharedEngine, state.formedWith(), hasChangedEngine, base.identity.replicas());
 
         RemoteCheckpoints checkpoints = new RemoteCheckpoints(base.channels, addresses);
-        metadata = new MetadataOpening(raft, base.identity, formation)
-                .open(
+        MetadataOpening opening =
+                new MetadataOpening(raft, new MetadataFolder(metadataFolder(base.data)), base.identity, formation);
+        metadata = opening.open(
                         base.tables,
                         checkpoints,
                         events,
                         threads.blocking,
                         threads.requests,
                         image -> threads.timer.execute(() -> state.publish(image)));
+        hadDamagedMetadata = metadata.isDamaged();
         base.nodeOperations.joined(formation.formation(), metadata, state);
 
         gates = new ParentGates(state);
@@ -151,7 +160,10 @@ final class NodeGroups {
         replicas = hibernation.replicas();
         steps.started("replicas", replicas::stop);
         MetadataFollower follower = new MetadataFollower(
-                metadata, config.initialNodes().keySet(), addresses, base.channels, threads.requests, threads.timer);
+                metadata, config.initialNodes().keySet(), base.greetings, addresses, base.channels, threads.requests, threads.timer);
+        MetadataRepair repair =
+                new MetadataRepair(metadata, opening, follower, state.damaged(), base.data, threads.reconciler);
+        steps.started("metadata repair", repair).start(config.formAfter());
         metadataClient = new MetadataClient(metadata, follower, state, base.channels, threads.timer);
         reconciler = new ReplicaReconciler(
                 hibernation,
@@ -207,6 +219,19 @@ final class NodeGroups {
     /** The Raft log of the metadata group in the data directory of a stopped node. */
     static ClosedLog metadataLog(Path data) {
         return RatisHost.metadataLog(data.resolve(DataFolders.RAFT));
+    }
+
+    /**
+     * Checks the Raft log, the vote and the members of the metadata group in the data directory of a stopped node.
+     *
+     * @param checkpointIndex -1 if there is no checkpoint
+     */
+    static void verifyMetadata(Path data, long checkpointIndex) throws IOException {
+        RaftFolder.verify(metadataFolder(data), checkpointIndex);
+    }
+
+    private static Path metadataFolder(Path data) {
+        return RaftFolder.of(data.resolve(DataFolders.RAFT), GroupId.METADATA);
     }
 
     /** The address from the metadata. Before the node has metadata, the one from which that node has called, or the configured one. */

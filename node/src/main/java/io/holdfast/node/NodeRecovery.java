@@ -1,17 +1,22 @@
 package io.holdfast.node;
 
 import com.google.common.collect.Maps;
+import io.holdfast.consensus.metadata.Engines;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.RecoveredMetadata;
 import io.holdfast.consensus.metadata.StoredMetadata;
 import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.Formation;
+import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
+import io.holdfast.internal.v1.ReplicaRow;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.record.WallClock;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.state.StateTables;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,6 +25,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers the metadata in the data directory of a stopped node (docs/design/recovery.md). It holds the lock of the directory. Each change
@@ -50,19 +58,11 @@ public final class NodeRecovery implements Closeable {
             int replicas,
             int unknownReplicas) {}
 
-    private NodeRecovery(Path data, Steps steps) throws IOException {
+    /** @param steps have the lock and the tables */
+    NodeRecovery(Path data, StateTables tables, Steps steps) throws IOException {
         this.data = data;
+        this.tables = tables;
         this.steps = steps;
-        checkDirectory(data);
-        try {
-            steps.started("directory lock", DirectoryLock.take(data));
-        } catch (ConfigException e) {
-            throw new IOException("stop the node first: another process uses the data directory " + data, e);
-        }
-        DataFormat.check(data);
-        try (NativeFolder libraries = NativeFolder.of(data)) {
-            tables = steps.started("state tables", StateTables.open(data.resolve("state"), libraries.path()));
-        }
         NodeIdentity stored = NodeIdentity.read(tables);
         Formation cluster = stored == null ? null : stored.formation();
         if (stored == null || cluster == null) {
@@ -76,22 +76,19 @@ public final class NodeRecovery implements Closeable {
     public static NodeRecovery open(Path data) throws IOException {
         Steps steps = new Steps();
         try {
-            return new NodeRecovery(data.toAbsolutePath(), steps);
+            Path directory = data.toAbsolutePath();
+            if (Files.notExists(directory.resolve(DataFolders.STATE))) {
+                throw new IOException("name the node.data-dir of a survivor: " + directory + " has no folder 'state'");
+            }
+            steps.started("directory lock", DirectoryLock.takeFromStoppedNode(directory));
+            DataFormat format = DataFormat.check(directory);
+            try (NativeFolder libraries = NativeFolder.of(directory)) {
+                return new NodeRecovery(
+                        directory, steps.started("state tables", format.openTables(libraries.path())), steps);
+            }
         } catch (IOException | RuntimeException e) {
             steps.stopAll();
             throw e;
-        }
-    }
-
-    private static void checkDirectory(Path data) throws IOException {
-        Path state = data.resolve("state");
-        if (Files.notExists(state)) {
-            throw new IOException("name the node.data-dir of a survivor: " + data + " has no folder 'state'");
-        }
-        String owner = Files.getOwner(state).getName();
-        if ("root".equals(System.getProperty("user.name")) && !owner.equals("root")) {
-            throw new IOException(
-                    "run it as the user " + owner + ": the node could not change files that root creates in " + data);
         }
     }
 
@@ -132,9 +129,37 @@ public final class NodeRecovery implements Closeable {
                 (int) unknown);
     }
 
-    private StoredMetadata metadata() throws IOException {
+    /** What is damaged in the Raft log, the vote or the members of the metadata; null if nothing is. */
+    public @Nullable String damage() throws IOException {
+        ReplicaRow row = identity.replica(GroupId.METADATA);
+        try {
+            if (row != null && row.getOpened()) {
+                NodeGroups.verifyMetadata(data, readable().checkpointIndex());
+            }
+            return null;
+        } catch (DamagedLogException e) {
+            return e.getMessage();
+        }
+    }
+
+    /** The other nodes of the cluster, as far as this one knows. A founder counts, because its registration may be unreadable. */
+    Set<Integer> otherNodes() throws IOException {
+        MetadataImage image = readable().image();
+        Set<Integer> nodes = new TreeSet<>();
+        formation.getMembersList().forEach(founder -> nodes.add(founder.getNodeId()));
+        image.clusterNodes().removed().forEach(removed -> nodes.remove(removed.getNodeId()));
+        nodes.addAll(image.nodes().keySet());
+        nodes.remove(nodeId());
+        return nodes;
+    }
+
+    StoredMetadata readable() throws IOException {
         boolean hasLog = identity.replica(GroupId.METADATA) != null;
-        StoredMetadata stored = StoredMetadata.read(tables, hasLog ? NodeGroups.metadataLog(data) : null);
+        return StoredMetadata.read(tables, hasLog ? NodeGroups.metadataLog(data) : null);
+    }
+
+    private StoredMetadata metadata() throws IOException {
+        StoredMetadata stored = readable();
         if (stored.image().nodes().isEmpty()) {
             throw new IOException("choose another node: node " + nodeId() + " has no metadata");
         }
@@ -152,13 +177,45 @@ public final class NodeRecovery implements Closeable {
 
     /** Makes this node the only voter of the metadata group, in a cluster with a new id. */
     public void recover() throws IOException {
+        store(recovered());
+    }
+
+    /**
+     * As {@link #recover}, for a single node whose checkpoints may have gone back. All partitions skip offsets at the next start. Their
+     * replicas are sealed, so that they accept no record before that. It takes several writes, so the tables must be a copy.
+     */
+    void recoverWithPartitions() throws IOException {
+        MetadataImageRow row = RecoveredMetadata.withSkippedOffsets(recovered());
+        for (TopicRow topic : row.getTopics().getTopicsList()) {
+            for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+                seal(MetadataImage.group(topic, p), topic.getAssignments(p));
+            }
+        }
+        store(row);
+    }
+
+    private void seal(GroupId group, PartitionAssignment partition) throws IOException {
+        ReplicaRow known = identity.replica(group);
+        ReplicaRow.Builder row = known != null
+                ? known.toBuilder()
+                : NodeIdentity.unopenedReplica(List.of(MetadataImage.peer(identity.self()))).toBuilder()
+                        .setEngine(Engines.of(partition, formation.getPartitionEngine()));
+        identity.storeReplica(
+                group, row.setSealedForRecovery(partition.getRecovery().getId()).build());
+    }
+
+    private MetadataImageRow recovered() throws IOException {
+        return RecoveredMetadata.of(metadata(), nodeId(), engines(), WallClock.millis());
+    }
+
+    private void store(MetadataImageRow recovered) throws IOException {
         identity.storeRecovery(
                 formation.toBuilder()
                         .setClusterId(ClusterIds.afterRecovery(clusterId()))
                         .clearMembers()
                         .addMembers(identity.self())
                         .build(),
-                RecoveredMetadata.of(metadata(), nodeId(), engines(), WallClock.millis()));
+                recovered);
     }
 
     /** @throws IOException unless a recovery of this node's cluster can have made the id */

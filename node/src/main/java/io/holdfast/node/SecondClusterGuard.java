@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SecondClusterGuard {
     private static final Logger LOG = LoggerFactory.getLogger(SecondClusterGuard.class);
-    private static final String FILE = "other-cluster";
+    static final String FILE = "other-cluster";
 
     private final Path data;
     private final NodeRow self;
@@ -78,8 +78,7 @@ final class SecondClusterGuard {
 
     private static String advice(Path data) {
         return "this node has formed a cluster of its own, but another running cluster has a node with this id and"
-                + " address. To join that cluster, move " + data + " away and start the node again. The directory has"
-                + " the records that this node acknowledged alone. To serve them, delete " + data.resolve(FILE)
-                + ", and start a node on the directory with another listen.node-port";
+                + " address. To join that cluster, run 'holdfast node repair " + data + " --rejoin'. The command sets"
+                + " aside the records that this node acknowledged alone";
     }
 }

@@ -36,8 +36,8 @@ public final class LoopAssignment {
         Integer other = fixed.putIfAbsent(group, loop);
         if (other != null) {
             throw new IOException("the journals " + (other + 1) + " and " + (loop + 1) + " both have a log of " + group
-                    + ", so they are not of the same time. Move the data directory away, and let the node copy its"
-                    + " replicas from other nodes");
+                    + ", so they are not of the same time. Run 'holdfast node repair DATA_DIR --rejoin', so that the"
+                    + " node copies its replicas from other nodes");
         }
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.consensus.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.FollowMetadataResponse;
 import io.holdfast.internal.v1.MetadataImageRow;
@@ -57,6 +58,15 @@ final class FollowedMetadata {
             restore(MetadataImageRow.parseFrom(stored));
             storedIndex = index;
             onChange.accept(image);
+        }
+    }
+
+    /** Takes the checkpoint of this node's own replica, if that is newer. */
+    synchronized void continueFromCheckpoint() throws IOException {
+        byte[] stored = tables.get(Table.CHECKPOINTS, GroupId.METADATA.bytes());
+        MetadataImageRow row = stored == null ? null : MetadataImageRow.parseFrom(stored);
+        if (row != null && row.getAppliedIndex() > index) {
+            onChange.accept(restore(row));
         }
     }
 

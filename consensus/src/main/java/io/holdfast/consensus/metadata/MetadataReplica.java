@@ -20,6 +20,7 @@ import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.record.WallClock;
+import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,12 +44,12 @@ public final class MetadataReplica {
 
     private final Peer self;
     private final ReplicatedGroup group;
-    private final List<Peer> openedWith;
     private final FollowedMetadata followed;
     private final Executor requests;
     private final Supplier<MetadataMachine> machines;
     private final Set<CompletableFuture<Void>> followers = ConcurrentHashMap.newKeySet();
     private volatile MetadataMachine machine;
+    private volatile List<Peer> openedWith;
 
     private MetadataReplica(
             Peer self,
@@ -67,7 +68,7 @@ public final class MetadataReplica {
     }
 
     /**
-     * Opens the replica.
+     * Creates the replica, which is closed until {@link #open}.
      *
      * @param self this node
      * @param members the first voters of a new group; if this node is not one of them, the current voters
@@ -75,7 +76,7 @@ public final class MetadataReplica {
      * @param requests answers nodes that follow
      * @param onChange is called with each new image, and possibly with older ones, on the thread that created it; must not block
      */
-    public static MetadataReplica open(
+    public static MetadataReplica create(
             GroupHost groups,
             Peer self,
             List<Peer> members,
@@ -94,12 +95,35 @@ public final class MetadataReplica {
                 requests,
                 onNews -> new MetadataMachine(tables, source, listener, installer, onChange, onNews));
         replica.followed.load();
-        replica.open();
         return replica;
     }
 
-    private void open() throws IOException {
-        group.open(openedWith, machine);
+    /** Opens the replica. If its files are damaged, it {@link #stopFor stops} instead. Blocks. */
+    public void open() throws IOException {
+        try {
+            group.open(openedWith, machine);
+        } catch (DamagedLogException e) {
+            stopFor(e);
+        }
+    }
+
+    /** Leaves the replica closed, because it may have lost entries or votes. The node follows the voters from its checkpoint on. */
+    public void stopFor(DamagedLogException damage) throws IOException {
+        followed.continueFromCheckpoint();
+        machine.withdraw(damage);
+    }
+
+    /** Whether the replica takes no part in its group until it is {@link #startAgain started again}. */
+    public boolean isDamaged() {
+        return machine.damage() != null;
+    }
+
+    /** Opens a damaged replica whose Raft log and votes were replaced. It waits until these voters add it. Blocks. */
+    public void startAgain(List<Peer> voters) throws IOException {
+        MetadataMachine fresh = machines.get();
+        group.open(voters, fresh);
+        openedWith = voters;
+        machine = fresh;
     }
 
     /**
@@ -107,7 +131,7 @@ public final class MetadataReplica {
      * with the role that its log gives it. Blocks.
      */
     public void reopenIfStopped() throws IOException {
-        if (!group.isAlive() && machine.damage() == null) {
+        if (!group.isAlive() && !isDamaged()) {
             group.close();
             machine = machines.get();
             open();
@@ -135,7 +159,7 @@ public final class MetadataReplica {
 
     /** Raft index of the last command that the image includes. */
     public long appliedIndex() {
-        return Math.max(group.appliedIndex(), followed.index());
+        return Math.max(machine.lastApplied().index(), followed.index());
     }
 
     /** The last entry that the replica has applied; null if its checkpoint includes that entry. */
@@ -150,7 +174,7 @@ public final class MetadataReplica {
 
     /** Whether this node votes in the metadata group, according to its own replica. */
     public boolean votes() {
-        return Peer.names(group.members()).contains(self.name());
+        return !isDamaged() && Peer.names(group.members()).contains(self.name());
     }
 
     /** Whether this node's own replica receives the metadata. If not, the node must ask others and {@link #take} their answers. */

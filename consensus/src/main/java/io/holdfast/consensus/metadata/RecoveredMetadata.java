@@ -1,12 +1,15 @@
 package io.holdfast.consensus.metadata;
 
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.BeginRecoveryCommand;
+import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.ProducersSection;
 import io.holdfast.internal.v1.TopicRow;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -42,6 +45,27 @@ public final class RecoveredMetadata {
             decideHandOvers(topic, engines, index);
         }
         return row.build();
+    }
+
+    /** The recovered metadata with a recovery of each partition, for a single node whose checkpoints may have gone back. */
+    public static MetadataImageRow withSkippedOffsets(MetadataImageRow recovered) throws IOException {
+        MetadataImage image = MetadataImage.of(recovered);
+        BeginRecoveryCommand.Builder begin = BeginRecoveryCommand.newBuilder().setSkip(Recoveries.SKIP_MIN);
+        for (TopicRow topic : image.topics().values()) {
+            for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+                begin.addPartitionsBuilder()
+                        .setExpectedRecovery(
+                                topic.getAssignments(p).getRecovery().getId())
+                        .getNameBuilder()
+                        .setTopicId(topic.getTopicId())
+                        .setPartition(p);
+            }
+        }
+        long index = recovered.getAppliedIndex() + 1;
+        MetadataCommand command =
+                MetadataCommand.newBuilder().setBeginRecovery(begin).build();
+        return MetadataCommands.apply(image, index, recovered.getNowMs(), command, MetadataReply.newBuilder())
+                .toRow(index, recovered.getAppliedTerm(), recovered.getNowMs());
     }
 
     private static void raiseCounters(MetadataImageRow.Builder row, MetadataImage image) {

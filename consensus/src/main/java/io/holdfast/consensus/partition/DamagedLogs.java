@@ -11,19 +11,19 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Keeps the logs of damaged replicas that were replaced, unchanged, so that operators can examine them. It keeps only the latest few. */
-final class DamagedLogs {
+public final class DamagedLogs {
     private static final int KEPT = 3;
 
     private final Path folder;
     private final LongSupplier clockMs;
 
-    DamagedLogs(Path folder, LongSupplier clockMs) {
+    public DamagedLogs(Path folder, LongSupplier clockMs) {
         this.folder = folder;
         this.clockMs = clockMs;
     }
 
-    /** Moves a partition's log into this folder, and deletes the oldest logs if there are too many. */
-    synchronized void take(Path log) throws IOException {
+    /** Moves the folder of a log into this folder, and deletes the oldest logs if there are too many. */
+    public synchronized void take(Path log) throws IOException {
         if (!Files.exists(log)) {
             return;
         }

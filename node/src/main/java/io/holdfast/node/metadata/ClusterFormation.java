@@ -114,7 +114,7 @@ public final class ClusterFormation {
         if (ClusterIds.isSuperseded(clusterId, other)) {
             onSuperseded.accept("node " + answer.getNode().getNodeId()
                     + " reports that the cluster was recovered without this node."
-                    + " If this node was given up as lost, move its data directory away and start it again."
+                    + " If this node was given up as lost, run: holdfast node repair DATA_DIR --rejoin."
                     + " If it is a survivor, run: holdfast node recover DATA_DIR --adopt " + other);
         }
     }

@@ -48,6 +48,7 @@ public final class MetadataFollower implements Closeable {
 
     private final MetadataReplica replica;
     private final Set<Integer> initialNodes;
+    private final Greetings greetings;
     private final IntFunction<String> addressOf;
     private final NodeChannels channels;
     private final Executor executor;
@@ -66,12 +67,14 @@ public final class MetadataFollower implements Closeable {
     public MetadataFollower(
             MetadataReplica replica,
             Set<Integer> initialNodes,
+            Greetings greetings,
             IntFunction<String> addressOf,
             NodeChannels channels,
             Executor executor,
             ScheduledExecutorService timer) {
         this.replica = replica;
         this.initialNodes = initialNodes;
+        this.greetings = greetings;
         this.addressOf = addressOf;
         this.channels = channels;
         this.executor = executor;
@@ -133,13 +136,26 @@ public final class MetadataFollower implements Closeable {
         if (leader != 0 && (leader != avoided || System.nanoTime() - avoidedAt > AVOID_NANOS)) {
             return leader;
         }
+        List<Integer> order = candidates();
+        return order.isEmpty() ? 0 : order.get(Math.floorMod(turn.get(), order.size()));
+    }
+
+    /** Whether there is any node to ask. */
+    boolean knowsOthers() {
+        return !candidates().isEmpty();
+    }
+
+    private List<Integer> candidates() {
         Set<Integer> candidates = new TreeSet<>(initialNodes);
         for (Peer voter : replica.voters()) {
             candidates.add(voter.nodeId());
         }
+        if (replica.isDamaged()) { // it knows only the voters with which it was first opened
+            candidates.addAll(replica.image().nodes().keySet());
+            candidates.addAll(greetings.callers().keySet());
+        }
         candidates.removeIf(node -> address(node).isEmpty());
-        List<Integer> order = new ArrayList<>(candidates);
-        return order.isEmpty() ? 0 : order.get(Math.floorMod(turn.get(), order.size()));
+        return new ArrayList<>(candidates);
     }
 
     /** Empty if the address is unknown or is this node's own. */
@@ -167,6 +183,11 @@ public final class MetadataFollower implements Closeable {
 
     /** The metadata with everything that was committed before this call. Fails with a {@link Refusal} if no voter answers. */
     CompletableFuture<MetadataImage> current() {
+        return askCurrent().thenApply(answer -> replica.image());
+    }
+
+    /** The answer from which {@link #current} comes. */
+    CompletableFuture<FollowMetadataResponse> askCurrent() {
         int source = source();
         String address = address(source);
         CompletableFuture<FollowMetadataResponse> answer = address.isEmpty()
@@ -180,7 +201,7 @@ public final class MetadataFollower implements Closeable {
                         "try again in a moment: no node provides the current metadata",
                         Duration.ofMillis(RETRY_MS));
             }
-            return replica.image();
+            return told;
         });
     }
 

@@ -20,14 +20,20 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Opens the replica of the metadata group: as a founder, as an existing member, or as a node that waits to become a member. */
+/**
+ * Opens the replica of the metadata group: as a founder, as an existing member, or as a node that waits to become a member. A damaged
+ * replica stays closed, for {@link MetadataRepair}.
+ */
 public final class MetadataOpening {
     private final GroupHost groups;
+    private final MetadataFolder folder;
     private final NodeIdentity identity;
     private final ClusterFormation.Outcome formation;
 
-    public MetadataOpening(GroupHost groups, NodeIdentity identity, ClusterFormation.Outcome formation) {
+    public MetadataOpening(
+            GroupHost groups, MetadataFolder folder, NodeIdentity identity, ClusterFormation.Outcome formation) {
         this.groups = groups;
+        this.folder = folder;
         this.identity = identity;
         this.formation = formation;
     }
@@ -52,27 +58,23 @@ public final class MetadataOpening {
             }
             row = NodeIdentity.unopenedReplica(peers);
             identity.storeReplica(GroupId.METADATA, row);
-        } else if (row.getOpened() && !groups.exists(GroupId.METADATA)) {
-            throw new IOException(
-                    "empty the data directory and start again: the Raft log and votes of the metadata group are"
-                            + " missing. The node will join with a new incarnation");
         }
         List<Peer> members =
                 row.getPeersList().stream().map(MetadataImage::peer).toList();
-        MetadataReplica replica;
-        try {
-            replica = MetadataReplica.open(
-                    groups,
-                    MetadataImage.peer(identity.self()),
-                    members,
-                    tables,
-                    source,
-                    listener,
-                    installer,
-                    requests,
-                    onChange);
-        } catch (IOException e) {
-            throw withAdvice(e);
+        MetadataReplica replica = MetadataReplica.create(
+                groups,
+                MetadataImage.peer(identity.self()),
+                members,
+                tables,
+                source,
+                listener,
+                installer,
+                requests,
+                onChange);
+        if (row.getOpened() && !groups.exists(GroupId.METADATA)) {
+            replica.stopFor(new DamagedLogException(folder.path().resolve("current/raft-meta") + " is missing"));
+        } else {
+            replica.open();
         }
         if (!row.getOpened()) {
             identity.storeReplica(
@@ -83,21 +85,24 @@ public final class MetadataOpening {
 
     /** The Raft log and votes belong to the group that has lost its majority. */
     private void discardLog(StateTables tables, List<Peer> peers) throws IOException {
+        folder.setAside();
         if (formation.founder()) {
             EntryId recovered = StoredMetadata.read(tables, null).last();
             groups.adopt(GroupId.METADATA, new ClosedState(recovered.term(), recovered, peers));
-        } else {
-            groups.closed(GroupId.METADATA, ClosedState.neverOpened(peers)).delete();
         }
     }
 
-    private static IOException withAdvice(IOException failure) {
-        if (Throwables.getCausalChain(failure).stream().noneMatch(DamagedLogException.class::isInstance)) {
-            return failure;
-        }
-        return new IOException(
-                "the Raft log of the metadata group is damaged, so this node may have forgotten entries. Start it with"
-                        + " an empty data directory, so that it gets new copies: " + failure.getMessage(),
-                failure);
+    /**
+     * Gives a damaged replica an empty log after its checkpoint, and a vote for itself in this term. After a crash, the replica is either
+     * damaged again or no voter.
+     *
+     * @param voters without this node
+     */
+    void replaceLog(long term, List<Peer> voters) throws IOException {
+        identity.storeReplica(
+                GroupId.METADATA,
+                NodeIdentity.unopenedReplica(voters).toBuilder().setOpened(true).build());
+        folder.setAside();
+        groups.adopt(GroupId.METADATA, new ClosedState(term, EntryId.NONE, voters));
     }
 }

@@ -30,7 +30,7 @@ public final class NodeRegistration {
 
     /** The message of a node that finds that it was removed. */
     public static final String REMOVED =
-            "this node was removed from the cluster: to bring it back, empty its data directory and start it again";
+            "this node was removed from the cluster: to bring it back, run 'holdfast node repair DATA_DIR --rejoin'";
 
     private final NodeRow self;
     private final Map<Integer, String> initialNodes;
@@ -60,7 +60,7 @@ public final class NodeRegistration {
      * Registers the node. Then waits for a limited time until this node votes in the metadata group, if it should, so that a node reported
      * as ready also counts for majorities. A node with unchanged values needs no leader to start.
      *
-     * @param wasMember whether the node is a founder; it then does not wait to become a voter
+     * @param wasMember whether the node is a founder with an intact replica; it then does not wait to become a voter
      * @throws IOException if the node was removed from the cluster, or is too old for it
      */
     public void run(boolean wasMember) throws IOException, InterruptedException {
@@ -92,7 +92,7 @@ public final class NodeRegistration {
     /** Whether the leader would make this node a voter if all nodes were available. */
     private boolean isToVote() {
         Peer me = MetadataImage.peer(self);
-        return !metadata.group().isMember()
+        return (metadata.isDamaged() || !metadata.group().isMember())
                 && MetadataVoters.desired(metadata.voters(), state.image(), node -> false, node -> false)
                         .contains(me);
     }

@@ -92,10 +92,13 @@ public final class Controller {
             return;
         }
         watchNodes(image);
+        Set<Integer> damaged = state.damaged().nodes(GroupId.METADATA); // see MetadataRepair
         List<Peer> voters = MetadataVoters.desired(
-                metadata.group().members(),
+                metadata.group().members().stream()
+                        .filter(peer -> !damaged.contains(peer.nodeId()))
+                        .toList(),
                 image,
-                state::isDown,
+                id -> state.isDown(id) || damaged.contains(id),
                 id -> !gaveUp(id).isEmpty());
         members.keepMetadata(metadata.group(), voters, () -> metadata.nudge(self));
         if (!submitting && nanoClock.getAsLong() - plannedAt > PLAN_NANOS) {

@@ -50,6 +50,7 @@ public final class ReplicaReconciler implements Closeable {
 
     private final LocalReplicas replicas;
     private final Hibernation hibernation;
+    private final MetadataReplica metadataReplica;
     private final MetadataClient metadata;
     private final Controller controller;
     private final MemberChanges members;
@@ -89,6 +90,7 @@ public final class ReplicaReconciler implements Closeable {
             ScheduledExecutorService thread) {
         this.replicas = hibernation.replicas();
         this.hibernation = hibernation;
+        this.metadataReplica = replica;
         this.metadata = metadata;
         this.members = new MemberChanges(MetadataImage.peer(self), metadata, state, deleters);
         this.controller =
@@ -298,6 +300,7 @@ public final class ReplicaReconciler implements Closeable {
             }
             hibernation.checks().watch(replica, wanted);
         });
+        checkpointMetadataIfDue();
         members.flush();
         hibernation.checks().activateNeighbours();
         leaders.spread(image, state);
@@ -318,6 +321,15 @@ public final class ReplicaReconciler implements Closeable {
         } else if (checkpoints.holdsTooMuch(
                 replica.stream().changedBytes() + replica.schedule().changedBytes())) {
             replica.group().checkpoint();
+        }
+    }
+
+    /** The metadata change rarely. Without this, damage of their log could cost a single node all changes since its last stop. */
+    private void checkpointMetadataIfDue() {
+        if (!metadataReplica.isDamaged()
+                && metadataReplica.appliedAfterCheckpoint() != null
+                && checkpoints.takesTurn(GroupId.METADATA, 0, nowMs())) {
+            metadataReplica.group().checkpoint();
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
@@ -61,6 +62,9 @@ public final class StateTables implements Closeable {
     /** Larger tables would delay a start. The scrubber verifies them. */
     private static final long VERIFIED_AT_START_BYTES_MAX = 256L << 20;
 
+    /** How RocksDB begins to describe it. A write or a flush can fail with the same error, and is no damage. */
+    private static final Pattern FAILED_READ = Pattern.compile("While (pread|reading|open a file for random read)");
+
     private final Path directory;
     private final FlushedMark flushed;
     private final DatabaseOptions options;
@@ -97,9 +101,7 @@ public final class StateTables implements Closeable {
      */
     public static StateTables open(Path directory, Path nativeDirectory) throws IOException {
         Files.createDirectories(directory);
-        Files.createDirectories(nativeDirectory);
-        NativeLibraryLoader.getInstance().loadLibrary(nativeDirectory.toString());
-        RocksDB.loadLibrary();
+        loadLibrary(nativeDirectory);
         DatabaseOptions options = new DatabaseOptions();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         StateTables tables;
@@ -121,6 +123,12 @@ public final class StateTables implements Closeable {
             tables.close();
             throw e;
         }
+    }
+
+    static void loadLibrary(Path nativeDirectory) throws IOException {
+        Files.createDirectories(nativeDirectory);
+        NativeLibraryLoader.getInstance().loadLibrary(nativeDirectory.toString());
+        RocksDB.loadLibrary();
     }
 
     /**
@@ -341,7 +349,7 @@ public final class StateTables implements Closeable {
         Status status = e.getStatus();
         // RocksDB has no codes of their own for a file, or a table in the manifest, that is gone.
         boolean isDamage = (status != null && status.getCode() == Status.Code.Corruption)
-                || ReadErrors.isOfTheDisk(e)
+                || (ReadErrors.isOfTheDisk(e) && FAILED_READ.matcher(message).find())
                 || message.contains("No such file")
                 || message.contains("Column family not found");
         return isDamage
@@ -350,8 +358,9 @@ public final class StateTables implements Closeable {
     }
 
     static DamagedLogException damaged(Path directory, String what) {
-        return new DamagedLogException("stop the node, and run 'holdfast node repair " + directory.getParent()
-                + "': the state tables in " + directory + " are damaged, so it may have forgotten records: " + what);
+        return new DamagedLogException("the state tables in " + directory + " are damaged (" + what
+                + "), so this node may have forgotten records. Stop it, and run 'holdfast node repair "
+                + directory.getParent() + "'");
     }
 
     /** For a file of the tables that RocksDB has not read itself. */
