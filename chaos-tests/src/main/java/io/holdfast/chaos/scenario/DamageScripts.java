@@ -39,21 +39,14 @@ final class DamageScripts {
         return Damage.values()[run.random().nextInt(Damage.values().length)];
     }
 
-    private static void damage(Run run, int node, Damage damage, Damage.Kind... kinds) throws IOException {
+    private static void damage(Run run, int node, Damage damage, Damage.Kind... kinds) throws IOException, InterruptedException {
         run.kill(node);
         for (Damage.Kind kind : kinds) {
             if (run.hasFiles(node, kind)) {
                 run.damage(node, damage, kind);
             }
         }
-        try {
-            run.start(node);
-        } catch (IOException e) {
-            if (run.isRunning(node)) { // it may refuse to start, but must not hang
-                throw e;
-            }
-            run.wipe(node);
-            run.start(node);
+        if (DiskScripts.startOrRepair(run, node)) {
             run.awaitAllCaughtUp();
         }
     }

@@ -15,21 +15,23 @@ final class DiskScripts {
             run.calm(2, 4);
             run.kill(victim);
             run.damage(victim, damage, kinds[round % kinds.length]);
-            startOrReplace(run, victim);
+            startOrRepair(run, victim);
             run.awaitProgress(Scenarios.PROGRESS);
         }
     }
 
-    /** A node with a damaged journal or metadata log refuses to start, and asks for an empty data directory. */
-    private static void startOrReplace(Run run, int node) throws IOException {
+    /** A node may refuse to start, but must not hang, and must name the command that helps. Returns whether it has refused. */
+    static boolean startOrRepair(Run run, int node) throws IOException, InterruptedException {
         try {
             run.start(node);
+            return false;
         } catch (IOException e) {
-            if (!String.valueOf(e.getMessage()).contains("Start it with an empty data directory")) {
+            if (run.isRunning(node) || !String.valueOf(e.getMessage()).contains("holdfast node repair")) {
                 throw e;
             }
-            run.wipe(node);
+            run.operator().run("node", "repair", run.operator().dataDirectory(node), "--yes");
             run.start(node);
+            return true;
         }
     }
 

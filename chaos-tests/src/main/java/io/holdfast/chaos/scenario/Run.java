@@ -412,6 +412,17 @@ public final class Run {
         log.note(node, damage.words() + " " + kind.words(), damaged.size());
     }
 
+    /** Makes a sector of a file unreadable for a node, which can be running. Its earlier sector becomes readable again. */
+    void failReads(int node, Path file, long position) throws IOException {
+        environment.failReads(node, file, position);
+        log.note(node, "unreadable-sector", String.valueOf(file.getFileName()));
+    }
+
+    /** How many reads of a node have met an unreadable sector. */
+    long failedReads(int node) throws IOException {
+        return environment.failedReads(node);
+    }
+
     /** Replaces the certificates of a secured cluster, and waits until running nodes use the new ones. */
     public void renewCertificates() throws IOException {
         environment.renewCertificates();

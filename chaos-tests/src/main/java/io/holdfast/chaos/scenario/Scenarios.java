@@ -6,6 +6,7 @@ import static io.holdfast.chaos.environment.Ability.LINKS;
 import static io.holdfast.chaos.environment.Ability.PACKETS;
 import static io.holdfast.chaos.environment.Ability.POWER;
 import static io.holdfast.chaos.environment.Ability.PROCESSES;
+import static io.holdfast.chaos.environment.Ability.READS;
 import static io.holdfast.chaos.environment.Ability.SMALL_DISK;
 import static io.holdfast.chaos.environment.Ability.SYNCS;
 
@@ -202,6 +203,11 @@ public final class Scenarios {
                     "parts of one node's files are written over other parts",
                     run -> DiskScripts.damage(run, Damage.MISDIRECT),
                     FILES),
+            Scenario.of(
+                    "read-errors",
+                    "a running node cannot read sectors of its segments and journals",
+                    ReadErrorScripts::unreadableSectors,
+                    READS),
             Scenario.of(
                     "damage-then-move",
                     "files of any kind are damaged on one node, and the intact nodes are replaced; the damage must not spread",

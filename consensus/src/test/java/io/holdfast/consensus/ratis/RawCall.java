@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 public final class RawCall {
     private static final long PREAMBLE = 0x4846_5241_4654_0001L;
     private static final int LENGTH_OVERHEAD = 9;
-    static final int APPEND = 0;
+    public static final int APPEND = 0;
     public static final int VOTE = 1;
-    static final int INSTALL = 3;
+    public static final int INSTALL = 3;
     private static final int ANSWER = 5;
     private static final int TIMEOUT_MS = 5_000;
 

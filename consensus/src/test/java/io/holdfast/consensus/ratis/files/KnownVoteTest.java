@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -104,6 +106,29 @@ class KnownVoteTest {
         assertThatThrownBy(() -> run(host -> {})).hasMessageContaining("raft-meta");
     }
 
+    /** The copy is written only together with a flush of the folder. */
+    @Test
+    void shouldFlushATermThatItLearnsWithoutVoting() throws Exception {
+        run(host -> {
+            AppendEntriesRequestProto heartbeat = AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(from(2))
+                    .setLeaderTerm(TERM)
+                    .build();
+            RawCall.call(peers.get(0).address(), RawCall.APPEND, heartbeat.toByteArray());
+            assertThat(copy().toString()).endsWith("_" + TERM + "_");
+
+            InstallSnapshotRequestProto.Builder install = InstallSnapshotRequestProto.newBuilder()
+                    .setServerRequest(from(3))
+                    .setLeaderTerm(TERM + 1);
+            install.getNotificationBuilder()
+                    .getFirstAvailableTermIndexBuilder()
+                    .setTerm(TERM)
+                    .setIndex(9);
+            RawCall.call(peers.get(0).address(), RawCall.INSTALL, install.build().toByteArray());
+            assertThat(copy().toString()).endsWith("_" + (TERM + 1) + "_");
+        });
+    }
+
     private Path current() {
         return folder.resolve(GROUP.uuid().toString()).resolve("current");
     }
@@ -129,13 +154,17 @@ class KnownVoteTest {
         }
     }
 
+    private RaftRpcRequestProto.Builder from(int node) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(RatisIds.of(peers.get(node - 1)).toByteString())
+                .setReplyId(RatisIds.of(peers.get(0)).toByteString())
+                .setRaftGroupId(
+                        RaftGroupIdProto.newBuilder().setId(RatisIds.of(GROUP).toByteString()));
+    }
+
     private boolean votesFor(int node, long term) throws IOException {
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(RatisIds.of(peers.get(node - 1)).toByteString())
-                        .setReplyId(RatisIds.of(peers.get(0)).toByteString())
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(RatisIds.of(GROUP).toByteString())))
+                .setServerRequest(from(node))
                 .setCandidateTerm(term)
                 .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(-1))
                 .build();
