@@ -139,8 +139,9 @@ class DamagedMemberIT {
         cluster.passed();
     }
 
+    /** A replica writes them again if its Raft log still has their records. Otherwise it is replaced. */
     @Test
-    void shouldReplaceReplicasWhoseSegmentsOrIndexesAreLost() throws IOException {
+    void shouldMendReplicasWhoseSegmentsOrIndexesAreLost() throws IOException {
         Map<String, Long> topics = new TreeMap<>();
         for (FileDamage damage : FileDamage.values()) {
             for (String suffix : List.of("batches", "index")) {
@@ -151,20 +152,27 @@ class DamagedMemberIT {
             }
         }
         cluster.stop(2);
-        List<Path> files = new ArrayList<>();
         for (Map.Entry<String, Long> topic : topics.entrySet()) {
             List<String> parts = Splitter.on('.').splitToList(topic.getKey());
             Path log = FileDamage.last(cluster.dataDirectory(2).resolve("partitions/" + topic.getValue() + "-0"), "log-*");
             Path file = FileDamage.last(log, "*." + parts.get(1));
             FileDamage.valueOf(parts.get(0)).apply(file);
-            files.add(log);
+            
         }
 
         cluster.start(2);
-        client.cluster().startScrub(cluster.address(2));
-
-        await("new copies", PATIENCE, () -> files.stream().noneMatch(Files::exists));
+        await("a scrub without damage", PATIENCE, () -> {
+            client.cluster().startScrub(cluster.address(2));
+            await("its end", PATIENCE, () -> !client.cluster().scrubStatus(cluster.address(2)).running());
+            return client.cluster().scrubStatus(cluster.address(2)).damaged().isEmpty();
+        });
         topics.keySet().forEach(topic -> cluster.awaitCaughtUp(client, 2, topic, 0, 1, PATIENCE));
+
+        cluster.kill(1, 3);
+        for (String topic : topics.keySet()) {
+            assertThat(run(0, "consume", topic, "--partition", "0", "--any-replica", "-a", cluster.address(2)))
+                    .hasLineCount(1);
+        }
         cluster.passed();
     }
 

@@ -50,7 +50,7 @@ final class HealthExamination {
             findings.problem(
                     "the metadata have " + (metadata.isAvailable() ? "too few working replicas" : "no majority")
                             + causes(List.of(metadata)),
-                    isMetadataStuck ? recovery(List.of(metadata)) : advice(List.of(metadata)));
+                    isMetadataStuck ? metadataRecovery(List.of(metadata)) : advice(List.of(metadata)));
         }
         partitions(Condition.MAJORITY_LOST, "have lost their majority, and accept no records");
         partitions(Condition.MAJORITY_DOWN, "have no majority, and accept no records");
@@ -70,6 +70,12 @@ final class HealthExamination {
                         "the deleted topic " + home.name() + " may still have records for bound queues",
                         "make room in these queues, or start the nodes of the topic. To give the records up: holdfast topic delete "
                                 + home.topic()));
+    }
+
+    private String metadataRecovery(List<Replication> metadata) {
+        return nodes(metadata, State.DOWN, State.EMPTY).isEmpty()
+                ? "the logs of these nodes name the damaged files: stop all nodes, and run holdfast node recover DATA_DIR on each (docs/operate/repair.md)"
+                : recovery(metadata);
     }
 
     private void countsOfOlderVersion() {

@@ -140,8 +140,9 @@ final class LogRecovery {
         long newestId = newest == null ? -1 : newest.id();
         Set<SegmentName> names = new HashSet<>(states.keySet());
         for (String text : SegmentFiles.namesIn(directory)) {
-            if (SegmentFiles.isData(text)) {
-                SegmentName name = SegmentName.parse(text.substring(0, text.length() - Segment.DATA_SUFFIX.length()));
+            // An index can have lost its segment, and would keep that from being written again.
+            if (SegmentFiles.isData(text) || text.endsWith(Segment.INDEX_SUFFIX)) {
+                SegmentName name = SegmentName.parse(text.substring(0, text.lastIndexOf('.')));
                 if (name != null) {
                     names.add(name);
                 }

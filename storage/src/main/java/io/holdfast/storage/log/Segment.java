@@ -84,7 +84,7 @@ final class Segment implements Closeable {
      * Opens an existing segment.
      *
      * @param state the segment as the checkpoint describes it; null for a segment that was created after the checkpoint
-     * @return null if the header is not on disk, because the power failed before the first flush of the file. If the header is damaged instead, the caller misses
+     * @return null if the file or its header is not on disk, because the power failed before the first flush of the file. If the header is damaged instead, the caller misses
      *     the frames that it needs
      */
     static @Nullable Segment open(
@@ -92,6 +92,9 @@ final class Segment implements Closeable {
             throws IOException {
         Path file = name.in(directory, DATA_SUFFIX);
         Path indexFile = name.in(directory, INDEX_SUFFIX);
+        if (state == null && Files.notExists(file)) {
+            return null;
+        }
         if (!Files.exists(file) || (state != null && !Files.exists(indexFile))) {
             throw new DamagedLogException(
                     "the checkpoint names " + (Files.exists(file) ? indexFile : file) + " but it is not there");
