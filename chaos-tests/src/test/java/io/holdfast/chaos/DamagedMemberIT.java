@@ -15,7 +15,6 @@ import io.holdfast.client.ProducerRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -154,16 +153,19 @@ class DamagedMemberIT {
         cluster.stop(2);
         for (Map.Entry<String, Long> topic : topics.entrySet()) {
             List<String> parts = Splitter.on('.').splitToList(topic.getKey());
-            Path log = FileDamage.last(cluster.dataDirectory(2).resolve("partitions/" + topic.getValue() + "-0"), "log-*");
+            Path log =
+                    FileDamage.last(cluster.dataDirectory(2).resolve("partitions/" + topic.getValue() + "-0"), "log-*");
             Path file = FileDamage.last(log, "*." + parts.get(1));
             FileDamage.valueOf(parts.get(0)).apply(file);
-            
         }
 
         cluster.start(2);
         await("a scrub without damage", PATIENCE, () -> {
             client.cluster().startScrub(cluster.address(2));
-            await("its end", PATIENCE, () -> !client.cluster().scrubStatus(cluster.address(2)).running());
+            await(
+                    "its end",
+                    PATIENCE,
+                    () -> !client.cluster().scrubStatus(cluster.address(2)).running());
             return client.cluster().scrubStatus(cluster.address(2)).damaged().isEmpty();
         });
         topics.keySet().forEach(topic -> cluster.awaitCaughtUp(client, 2, topic, 0, 1, PATIENCE));

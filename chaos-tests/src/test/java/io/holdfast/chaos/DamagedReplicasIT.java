@@ -1,17 +1,14 @@
 package io.holdfast.chaos;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.LongStream;
-import io.holdfast.client.QueueSettings;
-import io.holdfast.client.QueueConsumer;
-import io.holdfast.client.QueueWorker;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.client.ClusterEvent;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.QueueConsumer;
+import io.holdfast.client.QueueSettings;
+import io.holdfast.client.QueueWorker;
 import io.holdfast.client.RecoveryAdmin;
 import io.holdfast.client.RecoveryPlan;
 import io.holdfast.client.ReplicaDescription;
@@ -21,6 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -96,28 +96,28 @@ class DamagedReplicasIT {
     }
 
     @Test
-    void shouldMendEachPartitionWithAnIntactCopyAndLeaveTheOthersAlone() throws Exception {
+    void shouldMendLogsOfWhichEachEntryHasAnIntactCopy() throws Exception {
         start(3);
         AcknowledgedRecords untouched = topic("untouched", 1, 2, 3);
-        AcknowledgedRecords once = topic("once", 1, 2, 3);
-        AcknowledgedRecords twice = topic("twice", 1, 2, 3);
-        cluster.kill(1, 2, 3);
-        Path file = flip(1, once, 10);
-        flip(1, twice, 5);
-        flip(2, twice, 15);
+        AcknowledgedRecords thrice = topic("thrice", 1, 2, 3);
+        AcknowledgedRecords lagging = topic("lagging", 1, 2, 3);
+        cluster.kill(3);
+        lagging.publish(client, 1, 200_000);
+        lagging.publish(client, 10, BYTES);
+        lagging.awaitOn(cluster, client, 1, 2);
+        cluster.kill(1, 2);
+        for (int node = 1; node <= 3; node++) {
+            flip(node, thrice, 5 * node);
+        }
+        flip(1, lagging, 22);
+        flip(1, lagging, 28);
+        flip(2, lagging, 25);
 
         cluster.startKilled();
 
-        assertThat(awaitDamaged(1, twice).damage()).contains(file.toString());
         checkWhole(untouched, 20);
-        checkWhole(once, 20);
-        twice.publish(client, 1, BYTES);
-        assertThat(Stream.of(1, 2)
-                        .map(node -> cluster.replicas(client, node, "twice").get(0)))
-                .as("a write waits for a second copy")
-                .anyMatch(replica ->
-                        replica != null && replica.role() != ReplicaRole.DAMAGED && replica.highWatermark() >= 20);
-        checkWhole(twice, 21);
+        checkWhole(thrice, 20);
+        checkWhole(lagging, 31);
         assertThat(client.cluster().events(0, Duration.ZERO))
                 .extracting(ClusterEvent::text)
                 .noneMatch(text -> text.contains("untouched/0") && text.contains("damaged"));
@@ -125,7 +125,29 @@ class DamagedReplicasIT {
     }
 
     @Test
-    void shouldLeaveItToTheOperatorIfTheIntactReplicaLags() throws Exception {
+    void shouldContinueFromTheOnlyIntactReplicaWithoutAGap() throws Exception {
+        start(3);
+        AcknowledgedRecords records = topic("twice", 1, 2, 3);
+        records.publish(client, 1, 200_000);
+        records.awaitOn(cluster, client, 1, 2, 3);
+        cluster.kill(1, 2, 3);
+        for (int node = 1; node <= 2; node++) {
+            Files.delete(FileHarm.segmentWith(cluster.dataDirectory(node), records.values.get(20L)));
+        }
+
+        cluster.startKilled();
+
+        assertThat(records.publish(client, 1, BYTES)).isEqualTo(21);
+        assertThat(client.cluster().events(0, Duration.ZERO))
+                .extracting(ClusterEvent::text)
+                .as("a write waits for a second copy")
+                .anyMatch(text -> text.contains("twice/0") && text.contains("only 1 of 3 replicas"));
+        checkWhole(records, 22);
+        cluster.passed();
+    }
+
+    @Test
+    void shouldLeaveItToTheOperatorIfARecordHasNoIntactCopy() throws Exception {
         start(3);
         AcknowledgedRecords records = topic("lagging", 1, 2, 3);
         cluster.kill(3);
@@ -133,7 +155,8 @@ class DamagedReplicasIT {
         records.awaitOn(cluster, client, 1, 2);
         cluster.kill(1, 2);
         flip(1, records, 25);
-        Path file = journalWith(2, records.values.get(25L));
+        flip(2, records, 25);
+        Path file = journalWith(2, records.values.get(24L));
         Files.delete(file.resolveSibling("flushed"));
 
         cluster.startKilled();
@@ -142,10 +165,11 @@ class DamagedReplicasIT {
         awaitDamaged(1, records);
         RecoveryPlan plan = awaitPlan();
         assertThat(plan.partitions()).singleElement().satisfies(one -> {
-            assertThat(one.survivor()).isEqualTo(2);
-            assertThat(one.endOffset()).isEqualTo(30);
+            assertThat(one.survivor()).isIn(1, 2);
+            assertThat(one.endOffset()).isEqualTo(25);
         });
         recover(plan);
+        records.values.tailMap(25L).clear();
         checkWhole(records, plan.partitions().get(0).nextOffset());
         cluster.passed();
     }
@@ -236,7 +260,8 @@ class DamagedReplicasIT {
         cluster.startKilled();
         client.cluster().startScrub(cluster.address(1));
         RecoveryAdmin admin = client.cluster().recovery();
-        RunningCluster.await("a plan for both", PATIENCE, () -> awaitPlan().partitions().size() == 2);
+        RunningCluster.await(
+                "a plan for both", PATIENCE, () -> awaitPlan().partitions().size() == 2);
 
         recover(awaitPlan());
 
@@ -246,11 +271,14 @@ class DamagedReplicasIT {
             assertThat(records.missing(client, cluster.address(1)))
                     .containsExactlyElementsOf(dropped.stream()
                             .filter(range -> range.topic().equals(records.topic))
-                            .flatMap(range -> LongStream.range(range.fromOffset(), range.untilOffset()).boxed())
+                            .flatMap(range -> LongStream.range(range.fromOffset(), range.untilOffset())
+                                    .boxed())
                             .toList());
         }
         assertThat(hidden.missing(client, cluster.address(1))).containsExactly(0L, 17L);
-        assertThat(stopped.missing(client, cluster.address(1))).contains(12L, 32L, 34L).doesNotContain(0L, 20L, 30L, 31L);
+        assertThat(stopped.missing(client, cluster.address(1)))
+                .contains(12L, 32L, 34L)
+                .doesNotContain(0L, 20L, 30L, 31L);
         Set<Long> worked = ConcurrentHashMap.newKeySet();
         try (QueueWorker worker = client.newQueueWorker(group, 1, record -> worked.add(record.offset()))) {
             RunningCluster.await("the other records", PATIENCE, () -> worked.size() == 29 || worker.failure() != null);

@@ -59,7 +59,8 @@ enum FileHarm {
 
     private static Path fileWith(Path data, String suffix, String value) throws IOException {
         for (Path file : files(data)) {
-            if (file.toString().endsWith(suffix) && Files.readString(file, ISO_8859_1).contains(start(value))) {
+            if (file.toString().endsWith(suffix)
+                    && Files.readString(file, ISO_8859_1).contains(start(value))) {
                 return file;
             }
         }

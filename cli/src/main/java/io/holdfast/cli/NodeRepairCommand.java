@@ -1,6 +1,5 @@
 package io.holdfast.cli;
 
-import io.holdfast.chaos.check.MatrixLedger.Plan;
 import io.holdfast.node.NodeRecovery;
 import io.holdfast.node.NodeRepair;
 import io.holdfast.node.NodeRepair.Action;
@@ -60,7 +59,8 @@ final class NodeRepairCommand implements Callable<Integer> {
             return;
         }
         Output.lines(List.of(
-                "This is a single node. It continues with " + kept.topics() + " topics, as of " + kept.lastChange() + ".",
+                "This is a single node. It continues with " + kept.topics() + " topics, as of " + kept.lastChange()
+                        + ".",
                 "- Later changes of topics, groups, declarations and users are lost, if there were any.",
                 "- Permissions, passwords and API keys that were revoked later are valid again."));
         if (kept.unknownReplicas() > 0) {

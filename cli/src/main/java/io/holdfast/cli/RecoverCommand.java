@@ -1,14 +1,14 @@
 package io.holdfast.cli;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.RecoveryAdmin;
 import io.holdfast.client.RecoveryPlan;
 import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -48,7 +48,8 @@ final class RecoveryText {
         if (!dropped.isEmpty()) {
             Output.line("the records with these offsets were damaged, and are lost:");
             Table table = new Table("PARTITION", "FIRST OFFSET", "LAST OFFSET");
-            dropped.forEach(one -> table.row(one.topic() + "/" + one.partition(), one.fromOffset(), one.untilOffset() - 1));
+            dropped.forEach(
+                    one -> table.row(one.topic() + "/" + one.partition(), one.fromOffset(), one.untilOffset() - 1));
             table.print();
         }
         if (!aborts.isEmpty()) {
@@ -67,7 +68,11 @@ final class RecoveryText {
                                 + " partitions; holdfast doctor shows when they have all their replicas again");
     }
 
-    static String json(RecoveryPlan plan, boolean isRecovered, List<RecoveryAdmin.Abort> aborts, List<RecoveryAdmin.Dropped> dropped) {
+    static String json(
+            RecoveryPlan plan,
+            boolean isRecovered,
+            List<RecoveryAdmin.Abort> aborts,
+            List<RecoveryAdmin.Dropped> dropped) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("recovered", isRecovered);
         ArrayNode partitions = json.putArray("partitions");
         plan.partitions()

@@ -1,10 +1,10 @@
 package io.holdfast.client;
 
-import io.holdfast.v1.FinishRecoveryResponse;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.v1.DescribeRecoveryRequest;
 import io.holdfast.v1.DescribeRecoveryResponse;
 import io.holdfast.v1.FinishRecoveryRequest;
+import io.holdfast.v1.FinishRecoveryResponse;
 import io.holdfast.v1.LostPartition;
 import io.holdfast.v1.PlanRecoveryRequest;
 import io.holdfast.v1.PlanRecoveryResponse;

@@ -120,12 +120,12 @@ final class NodeGroups {
         MetadataOpening opening =
                 new MetadataOpening(raft, new MetadataFolder(metadataFolder(base.data)), base.identity, formation);
         metadata = opening.open(
-                        base.tables,
-                        checkpoints,
-                        events,
-                        threads.blocking,
-                        threads.requests,
-                        image -> threads.timer.execute(() -> state.publish(image)));
+                base.tables,
+                checkpoints,
+                events,
+                threads.blocking,
+                threads.requests,
+                image -> threads.timer.execute(() -> state.publish(image)));
         hadDamagedMetadata = metadata.isDamaged();
         base.nodeOperations.joined(formation.formation(), metadata, state);
 
@@ -160,7 +160,13 @@ final class NodeGroups {
         replicas = hibernation.replicas();
         steps.started("replicas", replicas::stop);
         MetadataFollower follower = new MetadataFollower(
-                metadata, config.initialNodes().keySet(), base.greetings, addresses, base.channels, threads.requests, threads.timer);
+                metadata,
+                config.initialNodes().keySet(),
+                base.greetings,
+                addresses,
+                base.channels,
+                threads.requests,
+                threads.timer);
         MetadataRepair repair =
                 new MetadataRepair(metadata, opening, follower, state.damaged(), base.data, threads.reconciler);
         steps.started("metadata repair", repair).start(config.formAfter());

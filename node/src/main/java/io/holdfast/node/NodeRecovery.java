@@ -13,7 +13,6 @@ import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.log.DamagedLogException;

@@ -27,6 +27,7 @@ import io.holdfast.node.monitor.TopicFigures;
 import io.holdfast.node.placement.RecoverySteps;
 import io.holdfast.node.queue.QueueServices;
 import io.holdfast.node.records.RecordServices;
+import io.holdfast.node.replica.GapRepairs;
 import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.MetadataRefresh;
@@ -103,10 +104,15 @@ final class NodeServices {
                         base.channels,
                         base.disk,
                         new OwnedSchemas(node, operations::call)::delete));
+        GapRepairs gaps = new GapRepairs(groups::journals, groups.replicas, state, base.channels);
+        steps.started(
+                "gap repairs",
+                new RepeatedTask(gaps::tick, gaps::isNeeded, GapRepairs.TICK_MS, threads.deleters, threads.timer));
         RecoveryServices.add(
                 node,
                 base.identity.self(),
                 groups.recoveries,
+                gaps,
                 groups.opened,
                 coordination.forgotten(),
                 base.channels,

@@ -88,7 +88,7 @@ public enum Damage {
         List<Path> files(Path data) throws IOException {
             try (Stream<Path> all = Files.walk(data)) {
                 return all.filter(file -> file.toString().matches(pattern))
-                        .filter(file -> Stream.of("damaged", "raft/journal-damaged", "native")
+                        .filter(file -> Stream.of("damaged", "raft/metadata-discarded", "native")
                                 .map(data::resolve)
                                 .noneMatch(file::startsWith))
                         .filter(file -> file.toFile().isFile() && file.toFile().length() > 8)

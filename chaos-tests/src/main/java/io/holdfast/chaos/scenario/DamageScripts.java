@@ -39,7 +39,8 @@ final class DamageScripts {
         return Damage.values()[run.random().nextInt(Damage.values().length)];
     }
 
-    private static void damage(Run run, int node, Damage damage, Damage.Kind... kinds) throws IOException, InterruptedException {
+    private static void damage(Run run, int node, Damage damage, Damage.Kind... kinds)
+            throws IOException, InterruptedException {
         run.kill(node);
         for (Damage.Kind kind : kinds) {
             if (run.hasFiles(node, kind)) {

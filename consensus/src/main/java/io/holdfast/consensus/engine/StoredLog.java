@@ -60,9 +60,7 @@ final class StoredLog implements MemberLog {
 
     /** The first entries that follow this one. A log that a copied checkpoint has replaced has none. */
     static List<LogEntry> entriesAfter(GroupLog log, EntryId after) throws IOException {
-        boolean isReplaced = after.index() >= log.start()
-                && (after.index() >= log.last() || log.termAt(after.index()) != after.term());
-        return isReplaced && log.start() >= 0 ? List.of() : log.readAfter(Math.max(0, after.index()), READ_BYTES_MAX);
+        return log.readAfter(Math.max(0, after.index()), after.term(), READ_BYTES_MAX);
     }
 
     private interface Access<T> {

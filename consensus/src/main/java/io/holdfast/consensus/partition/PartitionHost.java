@@ -1,7 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import io.holdfast.storage.log.LogSalvage;
-import io.holdfast.storage.log.OffsetRange;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
@@ -19,7 +17,9 @@ import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.LogIdentity;
+import io.holdfast.storage.log.LogSalvage;
 import io.holdfast.storage.log.LogSettings;
+import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.log.WriteBuffers;
 import io.holdfast.storage.state.StateTables;
 import io.holdfast.storage.state.StateTables.Update;

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import io.holdfast.storage.log.OffsetRange;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.component.ReplicatedTable;
@@ -31,6 +30,7 @@ import io.holdfast.storage.log.FrameId;
 import io.holdfast.storage.log.LogCheckpoint;
 import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.LogSettings;
+import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.log.PartitionLog;
 import io.holdfast.storage.log.SegmentRewrite;
 import io.holdfast.storage.state.StateTables;

@@ -232,7 +232,8 @@ final class PartitionState {
      * @param partition from the metadata, which may also know of a split that was lost
      * @param dropped the offsets of damaged records that the log no longer has
      */
-    void recover(PartitionAssignment partition, List<OffsetRange> dropped, FrameId id, PartitionLog log) throws IOException {
+    void recover(PartitionAssignment partition, List<OffsetRange> dropped, FrameId id, PartitionLog log)
+            throws IOException {
         if (Recoveries.isLossless(partition)) {
             return;
         }

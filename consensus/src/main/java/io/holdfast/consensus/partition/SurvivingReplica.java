@@ -1,9 +1,5 @@
 package io.holdfast.consensus.partition;
 
-import java.util.ArrayList;
-import io.holdfast.storage.log.OffsetRange;
-import io.holdfast.internal.v1.Survivor;
-import io.holdfast.internal.v1.PartitionRecovery;
 import com.google.common.collect.Comparators;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.ClosedState;
@@ -17,10 +13,14 @@ import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
+import io.holdfast.internal.v1.PartitionRecovery;
+import io.holdfast.internal.v1.Survivor;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +107,8 @@ public final class SurvivingReplica {
      * @param host of the replica
      * @return the offsets of the records that it has dropped, because their files are damaged
      */
-    public List<OffsetRange> continueAlone(PartitionAssignment partition, GroupHost host, Peer self) throws IOException {
+    public List<OffsetRange> continueAlone(PartitionAssignment partition, GroupHost host, Peer self)
+            throws IOException {
         PartitionRecovery recovery = partition.getRecovery();
         if (recovery.hasEmptyOn()) {
             group.delete();
@@ -120,7 +121,8 @@ public final class SurvivingReplica {
 
     private List<OffsetRange> recover(PartitionAssignment partition) throws IOException {
         Survivor survivor = partition.getRecovery().getSurvivor();
-        List<OffsetRange> dropped = new ArrayList<>(survivor.getIsDamaged() ? partitions.salvage(group.group()) : List.of());
+        List<OffsetRange> dropped =
+                new ArrayList<>(survivor.getIsDamaged() ? partitions.salvage(group.group()) : List.of());
         long last = survivor.getIsDamaged() ? lastWithRecords() : Long.MAX_VALUE;
         offline(last, machine -> {
             // A follower can have acknowledged entries without knowing that they are committed.
@@ -130,7 +132,8 @@ public final class SurvivingReplica {
                 dropped.add(new OffsetRange(end, survivor.getEndOffset()));
             }
             long index = Math.max(machine.lastApplied().index(), survivor.getLastIndex()) + SKIPPED_ENTRIES;
-            machine.recover(partition, dropped, new EntryId(partition.getRecovery().getTerm(), index));
+            machine.recover(
+                    partition, dropped, new EntryId(partition.getRecovery().getTerm(), index));
         });
         return dropped;
     }

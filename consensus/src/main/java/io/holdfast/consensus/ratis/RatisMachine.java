@@ -8,7 +8,6 @@ import io.holdfast.consensus.ratis.files.KnownMembers;
 import io.holdfast.consensus.ratis.files.KnownVote;
 import io.holdfast.consensus.ratis.files.LogMark;
 import io.holdfast.storage.log.DamagedLogException;
-import io.holdfast.storage.log.FlushedMark;
 import io.holdfast.storage.log.PayloadGoneException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

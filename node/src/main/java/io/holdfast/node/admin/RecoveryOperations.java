@@ -1,8 +1,5 @@
 package io.holdfast.node.admin;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import io.holdfast.v1.DroppedRecords;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -26,6 +23,7 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DescribeRecoveryRequest;
 import io.holdfast.v1.DescribeRecoveryResponse;
+import io.holdfast.v1.DroppedRecords;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.FinishRecoveryRequest;
 import io.holdfast.v1.FinishRecoveryResponse;
@@ -38,8 +36,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -226,7 +226,8 @@ final class RecoveryOperations {
                 .thenCompose(image -> GrpcFutures.all(image.nodes().values().stream()
                         .filter(row -> image.supports(FeatureLevel.THIRD)
                                 && !image.clusterNodes().isRemoved(row))
-                        .map(row -> abortForgotten(context, row).thenAccept(answer -> dropped.addAll(answer.getDroppedList())))
+                        .map(row -> abortForgotten(context, row)
+                                .thenAccept(answer -> dropped.addAll(answer.getDroppedList())))
                         .toList()))
                 .thenCompose(all -> metadata.current(context.left()))
                 .thenApply(image -> FinishRecoveryResponse.newBuilder()

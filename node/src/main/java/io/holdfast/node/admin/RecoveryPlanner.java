@@ -168,7 +168,8 @@ final class RecoveryPlanner {
             replicas.stream()
                     .filter(one -> isStopped(one) || one.getSurvivor().getIsDamaged())
                     .forEach(one -> damage.add("The replica of " + topic.getName() + "/" + p + " on node "
-                            + one.getSurvivor().getNodeId() + " is damaged" + (isStopped(one) ? ": " + one.getStoppedBy() : ".")));
+                            + one.getSurvivor().getNodeId() + " is damaged"
+                            + (isStopped(one) ? ": " + one.getStoppedBy() : ".")));
         }
     }
 
@@ -196,7 +197,8 @@ final class RecoveryPlanner {
     }
 
     /** Such a partition takes writes, but its readers cannot pass the damage, and no other node can copy it. */
-    private boolean isOnlyCopyDamaged(PartitionAssignment partition, ListedSurvivor best, List<ListedSurvivor> replicas) {
+    private boolean isOnlyCopyDamaged(
+            PartitionAssignment partition, ListedSurvivor best, List<ListedSurvivor> replicas) {
         return best.getSurvivor().getIsDamaged()
                 && replicas.stream().allMatch(one -> one.equals(best) || isStopped(one))
                 && Recoveries.holders(partition).stream().noneMatch(this::isAway);

@@ -12,6 +12,7 @@ import io.holdfast.internal.v1.RecoveryNodeServiceGrpc;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.replica.GapRepairs;
 import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
@@ -36,6 +37,7 @@ public final class RecoveryServices {
             NodeContext node,
             NodeRow self,
             ReplicaRecoveries replicas,
+            GapRepairs gaps,
             CompletableFuture<Void> opened,
             ForgottenTransactions transactions,
             NodeChannels channels,
@@ -49,9 +51,14 @@ public final class RecoveryServices {
                                                 node.metadata().applied(request.getMetadataVersion(), context.left()))
                                         .thenApplyAsync(ok -> survivors(node.state(), replicas, request), workers))
                         .unary(
+                                RecoveryNodeServiceGrpc.getCopyEntriesMethod(),
+                                (context, request) -> CompletableFuture.supplyAsync(() -> gaps.copy(request), workers))
+                        .unary(
                                 RecoveryNodeServiceGrpc.getAbortForgottenMethod(),
                                 (context, request) -> opened.thenCompose(ok -> transactions.abortAll())
-                                        .thenApply(ok -> AbortForgottenResponse.newBuilder().addAllDropped(replicas.dropped()).build()))
+                                        .thenApply(ok -> AbortForgottenResponse.newBuilder()
+                                                .addAllDropped(replicas.dropped())
+                                                .build()))
                         .build());
     }
 

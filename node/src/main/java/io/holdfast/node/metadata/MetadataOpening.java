@@ -1,6 +1,5 @@
 package io.holdfast.node.metadata;
 
-import com.google.common.base.Throwables;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.metadata.StoredMetadata;

@@ -391,6 +391,16 @@ public final class LocalReplicas {
         state.damaged().remove(group);
     }
 
+    /** Opens a replica whose last attempt has failed, without the usual pause. */
+    void retryOpen(PartitionReplica replica) {
+        failedOpens.replace(replica.group().group(), System.nanoTime() - RETRY_OPEN_NANOS);
+        synchronized (replica) {
+            if (!isStopping) {
+                reopen(replica);
+            }
+        }
+    }
+
     /** Opens a replica that was open before. A failure is logged, and shown as damage. */
     void reopen(PartitionReplica replica) {
         try {

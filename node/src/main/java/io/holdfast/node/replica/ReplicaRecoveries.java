@@ -1,10 +1,5 @@
 package io.holdfast.node.replica;
 
-import java.util.List;
-import java.util.ArrayList;
-import io.holdfast.storage.log.OffsetRange;
-import io.holdfast.v1.DroppedRecords;
-import io.holdfast.internal.v1.TopicRow;
 import com.google.common.collect.MapMaker;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
@@ -20,10 +15,15 @@ import io.holdfast.internal.v1.PartitionName;
 import io.holdfast.internal.v1.PartitionRecovery;
 import io.holdfast.internal.v1.ReplicaRow;
 import io.holdfast.internal.v1.Survivor;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.OffsetRange;
+import io.holdfast.v1.DroppedRecords;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +48,8 @@ public final class ReplicaRecoveries {
     private final Map<PartitionReplica, Verified> verified =
             new MapMaker().weakKeys().makeMap();
 
-    private final Map<PartitionReplica, List<OffsetRange>> dropped = new MapMaker().weakKeys().makeMap();
+    private final Map<PartitionReplica, List<OffsetRange>> dropped =
+            new MapMaker().weakKeys().makeMap();
 
     /** The files of a sealed replica, apart from the entries after damage of its Raft log. */
     private enum Verified {
@@ -205,7 +206,8 @@ public final class ReplicaRecoveries {
             replica.log().verify(true); // it can take hours, for which a plan must not wait
             verified.put(replica, Verified.INTACT);
         } catch (DamagedLogException | IllegalStateException e) {
-            // A recovery can drop the damaged records. To give up all of them, the operator must accept an empty partition.
+            // A recovery can drop the damaged records. To give up all of them, the operator must accept an empty
+            // partition.
             if (e instanceof DamagedLogException && partitions.lastWrittenMs(group) != 0) {
                 verified.put(replica, Verified.DAMAGED);
             }

@@ -11,7 +11,11 @@ import org.junit.jupiter.api.Test;
 class LosslessRecoveriesTest {
     private static ListedSurvivor.Builder intact(int node, long term, long index) {
         ListedSurvivor.Builder replica = ListedSurvivor.newBuilder();
-        replica.getSurvivorBuilder().setNodeId(node).setIncarnation("a").setLastTerm(term).setLastIndex(index);
+        replica.getSurvivorBuilder()
+                .setNodeId(node)
+                .setIncarnation("a")
+                .setLastTerm(term)
+                .setLastIndex(index);
         return replica;
     }
 
@@ -27,21 +31,27 @@ class LosslessRecoveriesTest {
 
     /** The voters are the nodes from 1 to this one. */
     private static boolean isDue(int voters, ListedSurvivor.Builder... replicas) {
-        List<String> names = IntStream.rangeClosed(1, voters).mapToObj(node -> node + "-a").toList();
+        List<String> names =
+                IntStream.rangeClosed(1, voters).mapToObj(node -> node + "-a").toList();
         Stream.of(replicas).forEach(one -> one.addVoterSetsBuilder().addAllNames(names));
-        return LosslessRecoveries.isDue(Stream.of(replicas).map(ListedSurvivor.Builder::build).toList());
+        return LosslessRecoveries.isDue(
+                Stream.of(replicas).map(ListedSurvivor.Builder::build).toList());
     }
 
     @Test
     void shouldRecoverIfTheIntactReplicaCouldWinAnElection() {
-        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 2, 10), stopped(3, 2, 11))).isTrue();
-        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 1, 12), withLostEnd(3))).isTrue();
+        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 2, 10), stopped(3, 2, 11)))
+                .isTrue();
+        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 1, 12), withLostEnd(3)))
+                .isTrue();
     }
 
     @Test
     void shouldNotRecoverIfAMajorityMayHaveHadMore() {
-        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 2, 11), stopped(3, 3, 5))).isFalse();
-        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 2, 11), withLostEnd(3))).isFalse();
+        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 2, 11), stopped(3, 3, 5)))
+                .isFalse();
+        assertThat(isDue(3, intact(1, 2, 10), stopped(2, 2, 11), withLostEnd(3)))
+                .isFalse();
         assertThat(isDue(3, intact(1, 2, 10), withLostEnd(2), withLostEnd(3))).isFalse();
     }
 
@@ -52,8 +62,10 @@ class LosslessRecoveriesTest {
 
     @Test
     void shouldLeaveAWorkingMajorityAlone() {
-        assertThat(isDue(3, intact(1, 2, 10), intact(2, 2, 10), stopped(3, 2, 10))).isFalse();
-        assertThat(isDue(3, intact(1, 2, 10).setKnowsLeader(true), stopped(2, 2, 10), stopped(3, 2, 10))).isFalse();
+        assertThat(isDue(3, intact(1, 2, 10), intact(2, 2, 10), stopped(3, 2, 10)))
+                .isFalse();
+        assertThat(isDue(3, intact(1, 2, 10).setKnowsLeader(true), stopped(2, 2, 10), stopped(3, 2, 10)))
+                .isFalse();
     }
 
     @Test
@@ -61,13 +73,15 @@ class LosslessRecoveriesTest {
         ListedSurvivor.Builder withDamagedRecords = intact(1, 2, 10);
         withDamagedRecords.getSurvivorBuilder().setIsDamaged(true);
 
-        assertThat(isDue(3, withDamagedRecords, stopped(2, 2, 10), stopped(3, 2, 10))).isFalse();
+        assertThat(isDue(3, withDamagedRecords, stopped(2, 2, 10), stopped(3, 2, 10)))
+                .isFalse();
         assertThat(isDue(1, stopped(1, 2, 10))).isFalse();
     }
 
     /** The recovery would choose it if the other one failed meanwhile. */
     @Test
     void shouldNotRecoverWhileAnIntactReplicaLags() {
-        assertThat(isDue(5, intact(1, 2, 10), intact(2, 2, 9), stopped(3, 2, 10), stopped(4, 2, 10), stopped(5, 2, 10))).isFalse();
+        assertThat(isDue(5, intact(1, 2, 10), intact(2, 2, 9), stopped(3, 2, 10), stopped(4, 2, 10), stopped(5, 2, 10)))
+                .isFalse();
     }
 }

@@ -119,15 +119,19 @@ final class Batch {
     }
 
     private ByteBuffer begin(Kind kind, UUID group, int bodyBytes) {
-        int needed = 17 + bodyBytes;
+        reserve(17 + bodyBytes);
+        return bytes.put((byte) kind.ordinal())
+                .putLong(group.getMostSignificantBits())
+                .putLong(group.getLeastSignificantBits());
+    }
+
+    /** Makes room for records of this size. */
+    void reserve(int needed) {
         if (bytes.remaining() < needed) {
             long size = Math.max(2L * bytes.capacity(), (long) bytes.position() + needed);
             bytes = ByteBuffer.allocateDirect((int) Math.min(size, Integer.MAX_VALUE))
                     .put(bytes.flip());
         }
-        return bytes.put((byte) kind.ordinal())
-                .putLong(group.getMostSignificantBits())
-                .putLong(group.getLeastSignificantBits());
     }
 
     /** Fills {@code to} with what was written at this position. */

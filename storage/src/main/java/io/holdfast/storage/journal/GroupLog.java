@@ -53,6 +53,8 @@ public final class GroupLog {
     private @Nullable GroupLog beforeGap;
     /** Describes the damage that has made that gap; null if its file is gone. */
     private @Nullable String damage;
+    /** The checkpoint with which the log has refused to open. */
+    private long refusedCheckpoint = UNKNOWN;
 
     /**
      * An entry of the log.
@@ -86,7 +88,18 @@ public final class GroupLog {
 
     /** Fails if the log lacks an entry after the checkpoint, or may have lost its end. */
     public void checkContinues(long checkpointIndex) throws DamagedLogException {
-        if ((start == UNKNOWN ? droppedTo : start) > checkpointIndex) {
+        refusedCheckpoint = checkpointIndex;
+        checkHasEntriesAfter(checkpointIndex);
+        refusedCheckpoint = UNKNOWN;
+    }
+
+    /** Negative unless the last {@link #checkContinues} has failed. */
+    long refusedCheckpoint() {
+        return refusedCheckpoint;
+    }
+
+    private void checkHasEntriesAfter(long index) throws DamagedLogException {
+        if ((start == UNKNOWN ? droppedTo : start) > index) {
             throw new DamagedLogException((hasLostEnd()
                             ? "the Raft log may have lost its last entries: "
                             : "the Raft log lacks entries that no checkpoint has: ")
@@ -96,7 +109,7 @@ public final class GroupLog {
 
     /** Fails if the replica may have had an entry after both its checkpoint and the {@link #last} one. */
     public void checkEnd(long checkpointIndex) throws DamagedLogException {
-        checkContinues(start == UNKNOWN ? checkpointIndex : LOST_END - 1);
+        checkHasEntriesAfter(start == UNKNOWN ? checkpointIndex : LOST_END - 1);
     }
 
     /** Whether the replica may have had entries after the {@link #last} one, or a later vote. */
@@ -107,12 +120,18 @@ public final class GroupLog {
     /**
      * The intact entries that follow this one, until they have about this size. They can be before a gap. Empty at the end of the log.
      *
+     * @param itsTerm negative if it is unknown
      * @throws DamagedLogException if the next entry is damaged or may be lost
      */
-    public List<LogEntry> readAfter(long index, int bytesMax) throws IOException {
-        GroupLog part =
-                parts().filter(one -> one.start <= index && index < one.last()).reduce(this, (earlier, later) -> later);
-        part.checkContinues(index);
+    public List<LogEntry> readAfter(long index, long itsTerm, int bytesMax) throws IOException {
+        GroupLog part = parts().filter(one -> one.start <= index && index < one.last())
+                .filter(one -> itsTerm < 0 || one.termAt(index) == itsTerm)
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+        if (part == null) {
+            checkHasEntriesAfter(index);
+            return List.of();
+        }
         List<LogEntry> found = new ArrayList<>();
         try {
             for (long next = index + 1, bytes = 0; next <= part.last() && bytes < bytesMax; next++) {
@@ -266,7 +285,7 @@ public final class GroupLog {
         append(itsTerm, false, true, data);
     }
 
-    private void append(long itsTerm, boolean isMembers, boolean lacksPayload, ByteBuffer data) throws IOException {
+    void append(long itsTerm, boolean isMembers, boolean lacksPayload, ByteBuffer data) throws IOException {
         long index = last() + 1;
         long previousTerm = termAt(last());
         Batch batch = journal.batch();

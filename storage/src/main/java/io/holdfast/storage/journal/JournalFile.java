@@ -1,9 +1,9 @@
 package io.holdfast.storage.journal;
 
+import io.holdfast.storage.log.ReadErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -190,12 +190,13 @@ final class JournalFile implements Closeable {
     }
 
     /** The kernel returns the pages before an unreadable one without an error. */
-    private int readSome(ByteBuffer to, long position) throws ClosedChannelException {
+    private int readSome(ByteBuffer to, long position) throws IOException {
         try {
             return channel.read(to, position);
-        } catch (ClosedChannelException e) {
-            throw e;
         } catch (IOException e) {
+            if (!ReadErrors.isDamage(e)) {
+                throw e;
+            }
             readError = e.getMessage();
             int count = (int) Math.min(to.remaining(), PAGE_BYTES - position % PAGE_BYTES);
             to.put(new byte[count]);

@@ -3,7 +3,6 @@ package io.holdfast.storage.log;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -43,21 +42,14 @@ public final class FlushedMark implements Closeable {
     public static OptionalLong find(Path folder) throws IOException {
         ByteBuffer mark = ByteBuffer.allocate(BYTES + 1);
         try (FileChannel file = FileChannel.open(fileIn(folder))) {
-            return read(file, mark) == BYTES && mark.getInt(Long.BYTES) == FrameHeader.crc(mark.slice(0, Long.BYTES))
+            return file.read(mark, 0) == BYTES && mark.getInt(Long.BYTES) == FrameHeader.crc(mark.slice(0, Long.BYTES))
                     ? OptionalLong.of(mark.getLong(0))
                     : OptionalLong.empty();
-        } catch (NoSuchFileException e) {
-            return OptionalLong.empty();
-        }
-    }
-
-    private static int read(FileChannel file, ByteBuffer to) throws ClosedChannelException {
-        try {
-            return file.read(to, 0);
-        } catch (ClosedChannelException e) {
+        } catch (IOException e) {
+            if (e instanceof NoSuchFileException || ReadErrors.isDamage(e)) {
+                return OptionalLong.empty();
+            }
             throw e;
-        } catch (IOException unreadable) {
-            return 0;
         }
     }
 

@@ -58,7 +58,8 @@ public final class LogSalvage {
             }
         }
         keep(checkpoint.nextOffset(), checkpoint.nextOffset());
-        return new Result(new LogCheckpoint(checkpoint.startOffset(), checkpoint.nextOffset(), segments), lost, damaged);
+        return new Result(
+                new LogCheckpoint(checkpoint.startOffset(), checkpoint.nextOffset(), segments), lost, damaged);
     }
 
     private boolean keepIfIntact(SegmentState state) throws IOException {
@@ -137,7 +138,8 @@ public final class LogSalvage {
             return null;
         }
         try {
-            return BatchEntry.decode(read(file(state, Segment.INDEX_SUFFIX), line * BatchEntry.BYTES, BatchEntry.BYTES), 0);
+            return BatchEntry.decode(
+                    read(file(state, Segment.INDEX_SUFFIX), line * BatchEntry.BYTES, BatchEntry.BYTES), 0);
         } catch (DamagedLogException e) {
             return null;
         }

@@ -28,12 +28,11 @@ public final class ReadErrors {
      * @return a {@link DamagedLogException} that names the file, or else the failure itself
      */
     public static IOException of(Path file, IOException failure) {
-        return isDamage(failure)
-                ? new DamagedLogException(file + " cannot be read: " + failure.getMessage())
-                : failure;
+        return isDamage(failure) ? new DamagedLogException(file + " cannot be read: " + failure.getMessage()) : failure;
     }
 
-    private static boolean isDamage(IOException failure) {
+    /** For a caller that continues without the bytes. */
+    public static boolean isDamage(IOException failure) {
         if (failure instanceof FileSystemException || failure instanceof FileNotFoundException) { // it was not opened
             return isOfTheDisk(failure);
         }

@@ -32,7 +32,7 @@ final class FlushedUpdates {
 
     /** @throws DamagedLogException if an update is missing that was flushed */
     static void check(Path directory) throws IOException, RocksDBException {
-        long flushed = mark(directory);
+        long flushed = FlushedMark.read(directory);
         if (flushed == FlushedMark.NONE) {
             try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
                 for (Path log : logs) {
@@ -55,14 +55,6 @@ final class FlushedUpdates {
         if (firstLogged > inTables + 1 && firstLogged <= flushed) {
             throw StateTables.damaged(
                     directory, files(directory) + " lack the updates " + (inTables + 1) + " to " + (firstLogged - 1));
-        }
-    }
-
-    static long mark(Path directory) throws IOException {
-        try {
-            return FlushedMark.read(directory);
-        } catch (IOException e) {
-            throw StateTables.unreadable(directory, directory.resolve("flushed"), e);
         }
     }
 

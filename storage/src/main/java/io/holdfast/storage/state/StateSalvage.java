@@ -64,7 +64,7 @@ public final class StateSalvage {
         try (FileChannel to = FileChannel.open(copy, CREATE_NEW, WRITE)) {
             ByteBuffer sector = ByteBuffer.allocate(SECTOR_BYTES);
             try (FileChannel from = FileChannel.open(file)) {
-                while (read(file, from, sector.clear())) {
+                while (read(from, sector.clear())) {
                     for (sector.flip(); sector.hasRemaining(); ) {
                         to.write(sector);
                     }
@@ -75,11 +75,11 @@ public final class StateSalvage {
     }
 
     /** Returns false at the end of the file, and at an unreadable sector. */
-    private static boolean read(Path file, FileChannel from, ByteBuffer into) throws IOException {
+    private static boolean read(FileChannel from, ByteBuffer into) throws IOException {
         try {
             return from.read(into) >= 0;
         } catch (IOException e) {
-            if (ReadErrors.of(file, e) instanceof DamagedLogException) {
+            if (ReadErrors.isDamage(e)) {
                 return false;
             }
             throw e;

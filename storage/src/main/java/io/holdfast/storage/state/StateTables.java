@@ -138,7 +138,7 @@ public final class StateTables implements Closeable {
      * @throws DamagedLogException if they lack it, so that a loss of their last updates would go unnoticed
      */
     public static void checkMarked(Path directory) throws IOException {
-        if (Files.exists(directory.resolve("CURRENT")) && FlushedUpdates.mark(directory) == FlushedMark.NONE) {
+        if (Files.exists(directory.resolve("CURRENT")) && FlushedMark.read(directory) == FlushedMark.NONE) {
             throw damaged(directory, "the file 'flushed' is missing or damaged");
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random records, restarts and damage. A log either opens with all that was flushed, or refuses. One that refuses names no wrong end, and
- * keeps its intact entries, while files are dropped and rewritten.
+ * keeps its intact entries, while files are dropped and rewritten, until it is deleted or gets copies of the lost ones.
  */
 class JournalDamageSimulationTest {
     private static final long[] SEEDS = Seeds.many(40, 726, 757);
@@ -36,6 +36,7 @@ class JournalDamageSimulationTest {
     private int opened;
     private int refused;
     private int knownEnds;
+    private int filled;
 
     @Test
     void shouldNeverOpenALogThatLacksSomething() throws Exception {
@@ -46,7 +47,7 @@ class JournalDamageSimulationTest {
                 throw new AssertionError("replay with -Dholdfast.seed=" + seed + " -Dholdfast.seeds=1", e);
             }
         }
-        assertThat(List.of(opened, refused, knownEnds)).allMatch(count -> count > SEEDS.length / 10);
+        assertThat(List.of(opened, refused, knownEnds, filled)).allMatch(count -> count > SEEDS.length / 10);
     }
 
     private final class Run {
@@ -225,6 +226,10 @@ class JournalDamageSimulationTest {
                         .isTrue();
                 assertThat(e).hasMessageContaining(folder.toString());
                 checkStopped(id, isDamaged);
+                if (random.nextInt(3) == 0 && fillGap(id)) {
+                    flush();
+                    check(id, true);
+                }
                 return;
             }
             if (log.last() < group.checkpoint || log.termAt(group.checkpoint) != group.checkpointTerm) {
@@ -235,6 +240,27 @@ class JournalDamageSimulationTest {
             assertThat(intactEntries(id)).isEqualTo(group.entries);
             assertThat(log.term()).isEqualTo(group.term);
             assertThat(log.votedFor()).isEqualTo(group.votedFor);
+        }
+
+        /** With the entries that another replica would have. */
+        private boolean fillGap(UUID id) throws IOException {
+            JournalModel.Group group = groups.get(id);
+            for (LogGap gap : LogGap.in(journal)) {
+                if (gap.group().equals(id)) {
+                    List<LogGap.Copy> copies = new ArrayList<>();
+                    for (long index = gap.after() + 1; index <= gap.last(); index++) {
+                        byte[] data = group.entries
+                                .get((int) (index - group.checkpoint - 1))
+                                .getBytes(UTF_8);
+                        copies.add(new LogGap.Copy(
+                                group.termAt(index - 1), group.termAt(index), false, ByteBuffer.wrap(data)));
+                    }
+                    boolean isFilled = gap.fill(journal, copies);
+                    filled += isFilled ? 1 : 0;
+                    return isFilled;
+                }
+            }
+            return false;
         }
 
         private void checkStopped(UUID id, boolean isDamaged) throws IOException {
@@ -256,12 +282,15 @@ class JournalDamageSimulationTest {
         }
 
         private List<String> intactEntries(UUID id) throws IOException {
+            JournalModel.Group group = groups.get(id);
             List<String> entries = new ArrayList<>();
             try {
-                for (List<GroupLog.LogEntry> next;
-                        !(next = journal.group(id).readAfter(groups.get(id).checkpoint + entries.size(), 1000))
-                                .isEmpty(); ) {
+                List<GroupLog.LogEntry> next =
+                        journal.group(id).readAfter(group.checkpoint, group.checkpointTerm, 1000);
+                while (!next.isEmpty()) {
                     next.forEach(entry -> entries.add(UTF_8.decode(entry.data()).toString()));
+                    GroupLog.LogEntry last = next.get(next.size() - 1);
+                    next = journal.group(id).readAfter(last.index(), last.term(), 1000);
                 }
             } catch (DamagedLogException end) {
                 return entries;

@@ -106,7 +106,7 @@ class JournalDamageTest {
     }
 
     private List<GroupLog.LogEntry> intactEntries(UUID id) throws IOException {
-        return journal.group(id).readAfter(0, 1 << 20);
+        return journal.group(id).readAfter(0, 0, 1 << 20);
     }
 
     @Test
@@ -124,7 +124,7 @@ class JournalDamageTest {
         journal.group(RED).checkEnd(0);
         assertThat(journal.group(RED).last()).isEqualTo(10);
         assertThat(intactEntries(RED)).hasSize(3);
-        assertThatThrownBy(() -> journal.group(RED).readAfter(3, 1)).isInstanceOf(DamagedLogException.class);
+        assertThatThrownBy(() -> journal.group(RED).readAfter(3, 1, 1)).isInstanceOf(DamagedLogException.class);
         assertThat(journal.damagedFiles()).isEqualTo(1);
     }
 
@@ -135,7 +135,7 @@ class JournalDamageTest {
         start();
 
         journal.group(RED).open(4, 1);
-        assertThat(journal.group(RED).readAfter(4, 1 << 20)).hasSize(6);
+        assertThat(journal.group(RED).readAfter(4, 1, 1 << 20)).hasSize(6);
     }
 
     @Test
@@ -259,7 +259,7 @@ class JournalDamageTest {
         start();
 
         journal.group(RED).open(9, 1);
-        assertThat(journal.group(RED).readAfter(9, 1)).hasSize(1);
+        assertThat(journal.group(RED).readAfter(9, 1, 1)).hasSize(1);
     }
 
     @Test

@@ -28,7 +28,8 @@ public final class KnownMembers {
         synchronized (storage) {
             if (Files.exists(file)) {
                 byte[] bytes = ReadErrors.readAll(file);
-                copyIn(folder(storage)).write(LogEntryProto.parseFrom(bytes).getIndex() + "_" + NamedCopy.checksum(bytes));
+                copyIn(folder(storage))
+                        .write(LogEntryProto.parseFrom(bytes).getIndex() + "_" + NamedCopy.checksum(bytes));
             }
         }
     }

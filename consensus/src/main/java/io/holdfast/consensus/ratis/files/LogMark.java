@@ -3,7 +3,6 @@ package io.holdfast.consensus.ratis.files;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.FlushedMark;
-import io.holdfast.storage.log.ReadErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,15 +32,10 @@ public final class LogMark implements Closeable {
 
     /** The index of an entry that was flushed; {@link FlushedMark#NONE} if the log may never have had a mark. */
     static long read(Path group) throws IOException {
-        Path file = group.resolve("flushed");
-        long index;
-        try {
-            index = FlushedMark.read(group);
-        } catch (IOException e) {
-            throw ReadErrors.of(file, e);
-        }
+        long index = FlushedMark.read(group);
         if (index == FlushedMark.NONE && Files.exists(marker(group))) {
-            throw new DamagedLogException(file + " is missing or damaged, so the Raft log may have lost its end");
+            throw new DamagedLogException(
+                    FlushedMark.fileIn(group) + " is missing or damaged, so the Raft log may have lost its end");
         }
         return index;
     }

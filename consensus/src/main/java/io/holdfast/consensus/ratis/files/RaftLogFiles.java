@@ -2,7 +2,6 @@ package io.holdfast.consensus.ratis.files;
 
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
-import io.holdfast.storage.log.FlushedMark;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -7,6 +7,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.LogStore;
+import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.storage.journal.Journal;
 import io.holdfast.storage.log.DamagedLogException;
@@ -87,7 +88,7 @@ public final class GroupLogStore implements LogStore {
 
     /** See {@link io.holdfast.consensus.raft.ReplicatedGroup#storedEnd}. */
     public EntryId end(EntryId checkpoint) throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!RaftFolder.hasVote(folder)) {
             throw new DamagedLogException("its Raft log and votes are missing in " + folder);
         }
         JournalEntries entries = inJournal();
@@ -109,14 +110,16 @@ public final class GroupLogStore implements LogStore {
             return;
         }
         long end = shared.start().read(journal -> last.of(entries));
-        for (long read = index; read < end; ) {
+        for (long read = index, term = -1; read < end; ) {
             long after = read;
-            List<LogEntryProto> piece = shared.start().call(journal -> entries.readAfter(after, PIECE_BYTES));
+            long itsTerm = term;
+            List<LogEntryProto> piece = shared.start().call(journal -> entries.readAfter(after, itsTerm, PIECE_BYTES));
             if (piece.isEmpty()) {
                 return;
             }
             piece.stream().filter(entry -> entry.getIndex() <= end).forEach(consumer);
             read += piece.size();
+            term = piece.get(piece.size() - 1).getTerm();
         }
     }
 

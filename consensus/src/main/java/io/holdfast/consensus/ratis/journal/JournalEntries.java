@@ -51,9 +51,9 @@ record JournalEntries(GroupLog log) {
     }
 
     /** See {@link GroupLog#readAfter}. */
-    List<LogEntryProto> readAfter(long index, int bytes) throws IOException {
+    List<LogEntryProto> readAfter(long index, long term, int bytes) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
-        for (GroupLog.LogEntry entry : log.readAfter(index + 1, bytes)) {
+        for (GroupLog.LogEntry entry : log.readAfter(index + 1, term, bytes)) {
             entries.add(LogEntryProto.parseFrom(entry.data()));
         }
         return entries;

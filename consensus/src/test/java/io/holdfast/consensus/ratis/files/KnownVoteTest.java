@@ -124,7 +124,8 @@ class KnownVoteTest {
                     .getFirstAvailableTermIndexBuilder()
                     .setTerm(TERM)
                     .setIndex(9);
-            RawCall.call(peers.get(0).address(), RawCall.INSTALL, install.build().toByteArray());
+            RawCall.call(
+                    peers.get(0).address(), RawCall.INSTALL, install.build().toByteArray());
             assertThat(copy().toString()).endsWith("_" + (TERM + 1) + "_");
         });
     }
