@@ -10,6 +10,7 @@ import io.holdfast.consensus.ratis.files.RaftLogFile;
 import io.holdfast.consensus.ratis.files.RaftLogFiles;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
+import io.holdfast.storage.log.FlushedMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -102,8 +103,17 @@ public final class SavedLog {
         return CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes + Integer.BYTES;
     }
 
-    /** Where power was lost, the mark is as old as the kernel left it. */
+    /** Gives the mark the value that it had while the last entry was flushed. */
+    void markBeforeLastEntry() throws IOException {
+        long last = FlushedMark.read(group());
+        try (FlushedMark mark = new FlushedMark(group())) {
+            mark.set(last - 1);
+        }
+    }
+
+    /** What a power failure can leave of an earlier version, which has never flushed the mark. */
     void forgetMark() throws IOException {
+        Files.deleteIfExists(group().resolve("current/needs-mark"));
         Files.deleteIfExists(group().resolve("flushed"));
     }
 

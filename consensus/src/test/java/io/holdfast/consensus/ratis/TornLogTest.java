@@ -35,6 +35,7 @@ class TornLogTest {
     @Test
     void shouldEndBeforeAnEntryThatIsThereInPart() throws Exception {
         SavedLog log = SavedLog.write(folder, 4 << 20, random, 100, 9_000, 9_000);
+        log.markBeforeLastEntry();
         List<Long> before = withoutLast(log.indexes(), 1);
         Path file = log.files().get(0);
         byte[] whole = Files.readAllBytes(file);
@@ -89,6 +90,7 @@ class TornLogTest {
     @Test
     void shouldGoOnWhereTheLogWasCut() throws Exception {
         SavedLog log = SavedLog.write(folder, 4 << 20, random, 100, 9_000, 15_000);
+        log.markBeforeLastEntry();
         Path file = log.files().get(0);
         List<Integer> positions = log.positions();
         List<Long> indexes = log.indexes();
@@ -110,6 +112,7 @@ class TornLogTest {
     @Test
     void shouldOpenAfterTheProcessDiedWhileEntriesWereBeingReplaced() throws Exception {
         SavedLog log = SavedLog.write(folder, 4 << 10, random, 1_000, 1_000, 1_000, 1_000, 1_000, 1_000, 1_000);
+        log.markBeforeLastEntry();
         List<Path> files = log.files();
         Files.delete(files.get(files.size() - 1));
         Path last = files.get(files.size() - 2);
