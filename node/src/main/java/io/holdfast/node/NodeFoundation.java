@@ -21,6 +21,7 @@ import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UploadFiles;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.server.ApiServer;
+import io.holdfast.node.server.ClusterThreads;
 import io.holdfast.node.server.NodeOperations;
 import io.holdfast.node.tls.CertificateFiles;
 import io.holdfast.node.tls.NodeTls;
@@ -109,6 +110,7 @@ final class NodeFoundation {
                         config,
                         threads.requests,
                         nodeOperations.service(),
+                        new ClusterThreads(threads.pings, threads.cluster),
                         protocols.grpcPackages(),
                         tls,
                         inbound,
@@ -123,7 +125,9 @@ final class NodeFoundation {
                 responses);
         http = config.httpPort() == 0
                 ? null
-                : steps.started("http", new HttpServer(gatewayPorts, figures, registry, notReady, threads.requests));
+                : steps.started(
+                        "http",
+                        new HttpServer(gatewayPorts, figures, registry, notReady, threads.scrapes, threads.requests));
         if (http != null) {
             server.passHttp1To(http::acceptFromGrpcPort);
         }

@@ -18,6 +18,15 @@ final class NodeThreads implements AutoCloseable {
     private static final int STARTER_THREADS = 64;
 
     final ExecutorService requests = pool("request", REQUEST_THREADS);
+    /** Answers pings, even while all other pools wait for the disk. */
+    final ExecutorService pings = pool("ping", 2);
+    /** Collects the metrics. */
+    final ExecutorService scrapes = pool("scrape", 2);
+    /** Runs the other calls that keep the cluster running, which must not wait for the requests of clients. */
+    final ExecutorService cluster = pool("cluster", REQUEST_THREADS);
+    /** Tells replicas who leads them. An activation ends only then. */
+    final ExecutorService leaderEvents = pool("leader-event", REQUEST_THREADS);
+
     final ExecutorService streamReads = pool("stream-read", REQUEST_THREADS / 2);
     final ExecutorService blocking = pool("blocking", BLOCKING_THREADS);
     /** Writes and reads the temporary files of uploads. */
@@ -68,6 +77,10 @@ final class NodeThreads implements AutoCloseable {
         reconciler.shutdownNow();
         timer.shutdownNow();
         requests.shutdownNow();
+        pings.shutdownNow();
+        scrapes.shutdownNow();
+        cluster.shutdownNow();
+        leaderEvents.shutdownNow();
         streamReads.shutdownNow();
         blocking.shutdownNow();
         uploads.shutdownNow();

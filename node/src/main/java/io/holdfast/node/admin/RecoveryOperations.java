@@ -137,7 +137,7 @@ final class RecoveryOperations {
     /** A node counts as not running only if the regular greetings have failed too. One slow answer must not remove it. */
     private CompletableFuture<Optional<NodeRow>> hello(NodeRow row) {
         HelloRequest request = HelloRequest.newBuilder().setNode(self).build();
-        channels.to(row.getNodeAddress()).resetConnectBackoff();
+        channels.retryNow(row.getNodeAddress());
         return channels.ask(row.getNodeAddress(), HELLO_MS, stub -> stub.hello(request))
                 .handle((answer, failure) -> {
                     if (failure == null) {

@@ -27,7 +27,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Connections to the internal ports of other nodes, one per address, created when they are first needed. Any thread. */
+/**
+ * Connections to the internal ports of other nodes, created when they are first needed. Each address has two, so that the requests of
+ * clients never delay the calls of the cluster itself. Any thread.
+ */
 public final class NodeChannels implements Closeable {
     private static final int MESSAGE_BYTES_MAX = 80 << 20;
     /** As on the node port. A fixed window needs no pings to measure the connection. */
@@ -39,6 +42,7 @@ public final class NodeChannels implements Closeable {
 
     private final Supplier<String> clusterId;
     private final Map<Target, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<Target, ManagedChannel> forwarding = new ConcurrentHashMap<>();
     /** Also has the connections that callers own, until the callers drop them. */
     private final Set<ManagedChannel> built =
             Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
@@ -59,8 +63,20 @@ public final class NodeChannels implements Closeable {
         this.context = tls == null ? null : tls.toNodes();
     }
 
+    /** For the calls that keep the cluster running: pings, health, metadata, activations and checkpoints. */
     public ManagedChannel to(String address) {
         return channels.computeIfAbsent(target(address), target -> build(builder(target)));
+    }
+
+    /** For the requests of clients, and for all others that the services of the API make. */
+    public ManagedChannel forRequests(String address) {
+        return forwarding.computeIfAbsent(target(address), target -> build(builder(target)));
+    }
+
+    /** Lets the connections to this address that have failed try again at once. */
+    public void retryNow(String address) {
+        to(address).resetConnectBackoff();
+        forRequests(address).resetConnectBackoff();
     }
 
     /** A connection of its own, which the caller must shut down. Its callbacks run on its event loop, and must not block. */
@@ -89,9 +105,8 @@ public final class NodeChannels implements Closeable {
 
     /** For calls while this node starts. Others may start too, so a connection that has failed is tried again at once. */
     public NodeServiceGrpc.NodeServiceBlockingStub node(String address, long timeoutMs) {
-        ManagedChannel channel = to(address);
-        channel.resetConnectBackoff();
-        return NodeServiceGrpc.newBlockingStub(channel).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
+        retryNow(address);
+        return NodeServiceGrpc.newBlockingStub(to(address)).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     /** Makes a call on this node's own behalf; see {@link GrpcFutures#detached}. */
@@ -110,6 +125,7 @@ public final class NodeChannels implements Closeable {
     @Override
     public void close() {
         channels.values().forEach(ManagedChannel::shutdownNow);
+        forwarding.values().forEach(ManagedChannel::shutdownNow);
     }
 
     private final class ClusterHeader implements ClientInterceptor {

@@ -150,7 +150,7 @@ public final class Forwarder {
             return GrpcFutures.future(
                     ClientCalls.futureUnaryCall(to(context, address).newCall(method, CallOptions.DEFAULT), request));
         }
-        return bundles.computeIfAbsent(channels.to(address), channel -> new BundledCalls(channel, timer))
+        return bundles.computeIfAbsent(channels.forRequests(address), channel -> new BundledCalls(channel, timer))
                 .call(method, request, context.principal().toString(), leftNanos(context));
     }
 
@@ -281,7 +281,9 @@ public final class Forwarder {
             headers.put(AnyReplica.HEADER, "true");
         }
         return ClientInterceptors.intercept(
-                channels.to(address), MetadataUtils.newAttachHeadersInterceptor(headers), new ClientInterceptor() {
+                channels.forRequests(address),
+                MetadataUtils.newAttachHeadersInterceptor(headers),
+                new ClientInterceptor() {
                     @Override
                     public <Q, R> ClientCall<Q, R> interceptCall(
                             MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

@@ -1,6 +1,7 @@
 package io.holdfast.node.server;
 
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -23,11 +24,13 @@ import io.netty.handler.ssl.SslContext;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
 
     /**
      * @param hello answers other nodes, even while this one starts
+     * @param helloThreads run its operations
      * @param foreignPackages the Protobuf packages of the services that {@link #addForeign} will add
      * @param tls null if connections are not encrypted
      * @param memory for the requests of clients
@@ -64,6 +68,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
             NodeConfig config,
             Executor executor,
             ApiService hello,
+            ClusterThreads helloThreads,
             List<String> foreignPackages,
             @Nullable NodeTls tls,
             InboundMemory memory,
@@ -76,6 +81,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
         bundles = new BundleService(executor);
         forwarded = new ForwardedMemory(memory.forwarded());
         setReady(false);
+        GrpcCalls clusterCalls = new GrpcCalls(true, helloThreads.others());
         GrpcPort opened = null;
         try {
             SslContext forClients = tls == null ? null : tls.forClients();
@@ -93,6 +99,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                             clientCalls.authenticated(health.getHealthService()),
                             clientCalls.authenticated(ReflectionServices.v1()),
                             clientCalls.authenticated(ReflectionServices.v1alpha())),
+                    Map.of(),
                     new ServiceRegistry(foreignPackages),
                     new ConnectionFilter(connections, registry, forClients, responses),
                     memory);
@@ -106,7 +113,9 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     boss,
                     workers,
                     executor,
-                    List.of(() -> ServerInterceptors.intercept(nodeCalls.bind(hello), cluster)),
+                    List.of(() -> ServerInterceptors.intercept(clusterCalls.bind(hello), cluster)),
+                    hello.descriptor().getMethods().stream()
+                            .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, helloThreads::of)),
                     new ServiceRegistry(List.of()),
                     null,
                     null);

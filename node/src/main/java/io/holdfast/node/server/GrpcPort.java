@@ -20,7 +20,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -31,10 +31,15 @@ import org.jspecify.annotations.Nullable;
 final class GrpcPort implements Closeable {
     private static final int MESSAGE_OVERHEAD_BYTES = 1 << 20;
     private static final int CONNECTION_BYTES = 8 << 10;
+    private static final int CALLS_PER_CLIENT_CONNECTION_MAX = 1000;
 
     private final ServiceRegistry services;
 
-    private final Set<String> onEventLoops = ConcurrentHashMap.newKeySet();
+    private final Executor executor;
+    /** By the full name of the method, for those that do not run on {@link #executor}. */
+    private final Map<String, Executor> otherExecutors = new ConcurrentHashMap<>();
+
+    private final boolean isForNodes;
     private final OptionalHttp1 http1;
     private final Server server;
 
@@ -43,7 +48,9 @@ final class GrpcPort implements Closeable {
      * @param tls null if connections are not encrypted
      * @param acceptsPlaintext whether to accept unencrypted connections too
      * @param always services that answer even while the node starts
-     * @param filter null if the connections of users are not counted
+     * @param otherExecutors by the full name of the method, for those of {@code always} that do not run on {@code executor}
+     * @param filter null on the port for nodes. One of its connections carries the calls of many clients, so their number has no limit:
+     *     the node that forwards them has limited them already
      * @param memory null if the memory for requests is not limited
      */
     GrpcPort(
@@ -57,11 +64,15 @@ final class GrpcPort implements Closeable {
             EventLoopGroup workers,
             Executor executor,
             List<BindableService> always,
+            Map<String, Executor> otherExecutors,
             ServiceRegistry services,
             @Nullable ConnectionFilter filter,
             @Nullable InboundMemory memory)
             throws IOException {
         this.services = services;
+        this.executor = executor;
+        this.otherExecutors.putAll(otherExecutors);
+        this.isForNodes = filter == null;
         ConnectionMemory.Port counted = (memory == null ? ConnectionMemory.unlimited() : memory.connections())
                 .port(port, config.limits().connectionsMax(), CONNECTION_BYTES, tls != null);
         int requestBytesMax =
@@ -73,11 +84,12 @@ final class GrpcPort implements Closeable {
                         new BoundedServerChannel(counted, filter == null ? connection -> {} : filter::accepted)))
                 .bossEventLoopGroup(boss)
                 .workerEventLoopGroup(workers)
-                .executor(executor)
+                // gRPC finds the method on this executor, so a full pool would delay all calls of other nodes.
+                .executor(isForNodes ? MoreExecutors.directExecutor() : executor)
                 .callExecutor(this::executorOf)
                 .maxInboundMessageSize(requestBytesMax)
                 .maxInboundMetadataSize(16 << 10)
-                .maxConcurrentCallsPerConnection(1000)
+                .maxConcurrentCallsPerConnection(isForNodes ? Integer.MAX_VALUE : CALLS_PER_CLIENT_CONNECTION_MAX)
                 .flowControlWindow(4 << 20)
                 .handshakeTimeout(10, TimeUnit.SECONDS)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
@@ -133,14 +145,15 @@ final class GrpcPort implements Closeable {
 
     void addOnEventLoops(ServerServiceDefinition service) {
         service.getMethods()
-                .forEach(method -> onEventLoops.add(method.getMethodDescriptor().getFullMethodName()));
+                .forEach(method -> otherExecutors.put(
+                        method.getMethodDescriptor().getFullMethodName(), MoreExecutors.directExecutor()));
         services.add(service);
     }
 
-    /** Null for the port's executor. */
+    /** Null to stay on the executor that has found the method. */
     private <Q, R> @Nullable Executor executorOf(ServerCall<Q, R> call, Metadata headers) {
-        if (onEventLoops.contains(call.getMethodDescriptor().getFullMethodName())) {
-            return MoreExecutors.directExecutor();
+        if (isForNodes) {
+            return otherExecutors.getOrDefault(call.getMethodDescriptor().getFullMethodName(), executor);
         }
         // To change the executor costs a further task, which only a stream of requests gains back.
         return call.getMethodDescriptor().getType().clientSendsOneMessage() ? null : StreamThreads.ofCurrentCall();

@@ -24,6 +24,7 @@ import io.holdfast.node.response.Reservation;
 import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.response.ResponseSlot;
 import io.holdfast.node.server.ApiServer;
+import io.holdfast.node.server.ClusterThreads;
 import io.holdfast.v1.FindRecordsRequest;
 import io.holdfast.v1.FindRecordsResponse;
 import io.holdfast.v1.LogServiceGrpc;
@@ -89,6 +90,7 @@ class ReadsOverGrpcTest {
                 config,
                 threads,
                 ApiService.of(new ServiceDescriptor("none")).build(),
+                new ClusterThreads(threads, threads),
                 List.of(),
                 null,
                 TestInbound.ample().memory,

@@ -65,6 +65,7 @@ class ApiServerTest {
                 config,
                 Runnable::run,
                 empty(NodeServiceGrpc.getServiceDescriptor()),
+                new ClusterThreads(Runnable::run, Runnable::run),
                 List.of("google.pubsub.v1"),
                 null,
                 TestInbound.ample().memory,
@@ -83,14 +84,14 @@ class ApiServerTest {
         server.close();
     }
 
-    private static int free() throws IOException {
+    static int free() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
     }
 
     /** A service whose operations all have an empty answer. */
-    private static ApiService empty(ServiceDescriptor descriptor) {
+    static ApiService empty(ServiceDescriptor descriptor) {
         ApiService.Builder service = ApiService.of(descriptor);
         descriptor.getMethods().forEach(method -> addEmpty(service, method));
         return service.build();

@@ -77,6 +77,7 @@ class BundleServiceTest {
                 config,
                 Runnable::run,
                 hello.build(),
+                new ClusterThreads(Runnable::run, Runnable::run),
                 List.of(),
                 null,
                 TestInbound.ample().memory,

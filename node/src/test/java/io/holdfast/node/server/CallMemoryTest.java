@@ -89,7 +89,15 @@ class CallMemoryTest {
                 List.of("listen.host=127.0.0.1", "listen.api-port=" + free(), "listen.node-port=" + free()));
         ApiService hello =
                 ApiService.of(ServiceDescriptor.newBuilder("hello").build()).build();
-        server = new ApiServer(config, executor, hello, List.of(), null, inbound.memory, TestResponses.ample());
+        server = new ApiServer(
+                config,
+                executor,
+                hello,
+                new ClusterThreads(executor, executor),
+                List.of(),
+                null,
+                inbound.memory,
+                TestResponses.ample());
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
                 .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
                     CompletableFuture<RestoreBatchesResponse> response = new CompletableFuture<>();

@@ -41,13 +41,15 @@ public final class HttpServer implements Closeable {
     /**
      * @param figures supplies further metrics; those of the JVM are added to it
      * @param notReady the reason why the node is not ready; empty if it is
-     * @param executor runs everything that takes time
+     * @param scrapes collects the metrics
+     * @param executor runs everything else that takes time
      */
     public HttpServer(
             GatewayPorts ports,
             PrometheusRegistry figures,
             MetricRegistry metrics,
             Supplier<String> notReady,
+            Executor scrapes,
             Executor executor)
             throws IOException {
         this.ports = ports;
@@ -60,7 +62,7 @@ public final class HttpServer implements Closeable {
                         metrics,
                         notReady,
                         config.security().isEnforced(),
-                        executor),
+                        scrapes),
                 new StaticFiles(),
                 executor);
         port = ports.open(
