@@ -41,7 +41,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has not caught up, or is cut off"
+          summary: "{{ $labels.instance }} has not caught up, is cut off, or has a sick disk"
           description: "Stop no other node. Its /health/ready gives the reason."
       - alert: HoldfastReplicaDamaged
         expr: holdfast_partitions_damaged > 0
@@ -50,6 +50,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} damaged replicas that were not replaced"
           description: "Another replica is not healthy either, or no node can take a copy. See: holdfast cluster status --replicas, holdfast cluster events"
+      - alert: HoldfastDiskSick
+        expr: max_over_time(holdfast_disk_sick[5m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} hangs or is slow, and the node has given up its leaderships"
+          description: "Check the disk, and stop no other node. See: holdfast doctor"
+      - alert: HoldfastDiskSlow
+        expr: holdfast_disk_delay_millis >= 500
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A flush on {{ $labels.instance }} takes {{ $value }} ms"
+          description: "Each write waits for the flushes of a majority. See: holdfast doctor"
       - alert: HoldfastJournalDamaged
         expr: delta(holdfast_journal_damaged_files[1d]) > 0
         labels: { severity: warning }

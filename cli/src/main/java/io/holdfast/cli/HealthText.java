@@ -19,6 +19,11 @@ final class HealthText {
             lines.add("metadata: " + of(metadata));
         }
         health.notReady().forEach((node, why) -> lines.add("node " + node + " is not ready: " + why));
+        health.diskTroubles().forEach((node, trouble) -> {
+            if (!health.notReady().containsKey(node)) {
+                lines.add("node " + node + ": " + trouble);
+            }
+        });
         if (health.unavailable() + health.underReplicated() > 0) {
             lines.add("partitions: " + health.unavailable() + " without a majority, " + health.underReplicated()
                     + " under-replicated; holdfast doctor names them");

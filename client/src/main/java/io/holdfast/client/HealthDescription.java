@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param notReady why nodes that answer are not ready, by node id
  * @param drainingGroups the oldest 100
  * @param deletedHomes the oldest 100
+ * @param diskTroubles the disks that hang or are slow, by node id. Such a node stays ready if no others could do better
  */
 public record HealthDescription(
         int unavailable,
@@ -23,7 +24,19 @@ public record HealthDescription(
         Map<TopicPartition, Replication> impaired,
         Map<Integer, String> notReady,
         List<DrainingGroup> drainingGroups,
-        List<DeletedHome> deletedHomes) {
+        List<DeletedHome> deletedHomes,
+        Map<Integer, String> diskTroubles) {
+    /** Without troubles of disks. */
+    public HealthDescription(
+            int unavailable,
+            int underReplicated,
+            @Nullable Replication metadata,
+            Map<TopicPartition, Replication> impaired,
+            Map<Integer, String> notReady,
+            List<DrainingGroup> drainingGroups,
+            List<DeletedHome> deletedHomes) {
+        this(unavailable, underReplicated, metadata, impaired, notReady, drainingGroups, deletedHomes, Map.of());
+    }
 
     /** Without deleted homes. */
     public HealthDescription(

@@ -18,6 +18,9 @@ final class DataFolders {
     /** The index of subjects. It checks itself against the logs, so it needs no owner. */
     static final String SUBJECTS = "subjects";
 
+    /** The folders that writes wait for. */
+    static final List<String> FLUSHED = List.of(RAFT, JOURNAL, PARTITIONS, "state");
+
     private DataFolders() {}
 
     /** @throws ConfigException if the state tables are new, but the rest of the directory is not */

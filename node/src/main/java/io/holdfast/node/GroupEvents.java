@@ -28,12 +28,17 @@ final class GroupEvents implements GroupListener {
     @Override
     public void onLeader(GroupId group, int leaderNode) {
         threads.timer.execute(() -> state.leaderIs(group, leaderNode));
-        hibernation.thenAcceptAsync(groups -> groups.onLeader(group, leaderNode), threads.requests);
+        hibernation.thenAcceptAsync(groups -> groups.onLeader(group, leaderNode), threads.leaderEvents);
     }
 
     @Override
     public void onLeading(GroupId group) {
-        hibernation.thenAcceptAsync(groups -> groups.onLeading(group), threads.requests);
+        hibernation.thenAcceptAsync(groups -> groups.onLeading(group), threads.leaderEvents);
+    }
+
+    /** See {@link Hibernation#onStandAside}. */
+    void onStandAside(GroupId group) {
+        hibernation.thenAcceptAsync(groups -> groups.onStandAside(group), threads.leaderEvents);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.LeadershipTransfer.LocalGroup;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.health.DiskWatch;
 import io.holdfast.node.health.HealthWatch;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
@@ -40,6 +41,8 @@ public final class Node implements Closeable {
     private final Steps steps = new Steps();
     private final AtomicBoolean warnedOfInitialNodes = new AtomicBoolean();
     private volatile String notReady = "the node is starting";
+    /** Why the disk is sick; empty if it is not. */
+    private volatile String sickDisk = "";
     /** Transfers the leaderships of this node; does nothing before the node can lead. */
     private volatile Runnable drain = () -> {};
     /** Disconnects the node, and then runs its argument. */
@@ -73,7 +76,7 @@ public final class Node implements Closeable {
     }
 
     private void startParts(String version) throws IOException, InterruptedException {
-        NodeFoundation base = new NodeFoundation(config, version, steps, () -> notReady);
+        NodeFoundation base = new NodeFoundation(config, version, steps, this::whyNotReady);
         disconnect = then -> base.server.sockets().cut(() -> {
             base.channels.cut();
             then.run();
@@ -141,6 +144,14 @@ public final class Node implements Closeable {
                         base.threads.timer,
                         onFatal));
         announcements.cancel(false); // the peer watch greets all nodes from now on
+        steps.started(
+                "disk watch",
+                new DiskWatch(
+                        base.data,
+                        DataFolders.FLUSHED,
+                        state,
+                        groups.forDiskWatch(),
+                        why -> setSickDisk(base.server, why)));
         HealthWatch health = steps.started(
                 "health watch",
                 new HealthWatch(
@@ -169,9 +180,19 @@ public final class Node implements Closeable {
         LOG.info("node {} serves on {}", config.nodeId(), config.apiAddress());
     }
 
-    private void setNotReady(ApiServer server, String why) {
-        server.setReady(why.isEmpty());
+    private synchronized void setNotReady(ApiServer server, String why) {
+        server.setReady(why.isEmpty() && sickDisk.isEmpty());
         notReady = why;
+    }
+
+    private synchronized void setSickDisk(ApiServer server, String why) {
+        server.setReady(why.isEmpty() && notReady.isEmpty());
+        sickDisk = why;
+    }
+
+    private String whyNotReady() {
+        String disk = sickDisk;
+        return disk.isEmpty() ? notReady : disk;
     }
 
     /**
@@ -203,7 +224,7 @@ public final class Node implements Closeable {
 
     /** Whether the node has caught up, as {@code /health/ready} says. */
     public boolean isReady() {
-        return notReady.isEmpty();
+        return whyNotReady().isEmpty();
     }
 
     /** The address of the API. */

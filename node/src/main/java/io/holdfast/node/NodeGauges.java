@@ -47,6 +47,10 @@ final class NodeGauges {
                 .sum());
         registry.register("holdfast.disk.bytes", (Gauge<Long>) disk::totalBytes);
         registry.register("holdfast.disk.free.bytes", (Gauge<Long>) disk::freeBytes);
+        registry.register("holdfast.disk.delay.millis", (Gauge<Long>)
+                () -> state.disks().of(state.nodeId()).getDelayMs());
+        registry.register(
+                "holdfast.disk.sick", (Gauge<Integer>) () -> state.disks().isSick(state.nodeId()) ? 1 : 0);
         registry.register("holdfast.connections", (Gauge<Integer>) clients::count);
         registerHealth(registry, state.health(), state.nodeId());
     }

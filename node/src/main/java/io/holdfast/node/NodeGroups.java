@@ -25,6 +25,7 @@ import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.consumer.ImageTopics;
+import io.holdfast.node.health.DiskWatch;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
@@ -66,6 +67,7 @@ final class NodeGroups {
     final ImagePolicies policies;
     final PartitionHost partitions;
     final LocalReplicas replicas;
+    private final GroupEvents events;
     private final RatisHost raft;
     private final SharedEngine sharedEngine;
     final ReplicaRecoveries recoveries;
@@ -92,7 +94,7 @@ final class NodeGroups {
                 steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
         TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
         boolean hasChangedEngine = formation.formation().getHasChangedEngine();
-        GroupEvents events = new GroupEvents(state, threads, onFatal);
+        events = new GroupEvents(state, threads, onFatal);
         raft = new RatisHost(
                 MetadataImage.peer(self),
                 state.clusterId(),
@@ -124,7 +126,7 @@ final class NodeGroups {
                 checkpoints,
                 events,
                 threads.blocking,
-                threads.requests,
+                threads.cluster,
                 image -> threads.timer.execute(() -> state.publish(image)));
         hadDamagedMetadata = metadata.isDamaged();
         base.nodeOperations.joined(formation.formation(), metadata, state);
@@ -165,7 +167,7 @@ final class NodeGroups {
                 base.greetings,
                 addresses,
                 base.channels,
-                threads.requests,
+                threads.cluster,
                 threads.timer);
         MetadataRepair repair =
                 new MetadataRepair(metadata, opening, follower, state.damaged(), base.data, threads.reconciler);
@@ -214,6 +216,11 @@ final class NodeGroups {
         } catch (IllegalStateException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** What the watch of the disks needs besides the replicas. */
+    DiskWatch.Groups forDiskWatch() {
+        return new DiskWatch.Groups(metadata.group(), raft::checkFlushes, raft::setGraceMs, events::onStandAside);
     }
 
     /** The journals of both engines. */

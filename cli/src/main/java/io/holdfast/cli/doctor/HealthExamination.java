@@ -46,6 +46,7 @@ final class HealthExamination {
             countsOfOlderVersion();
             return;
         }
+        health.diskTroubles().forEach(this::disk);
         if (metadata.condition() != Condition.HEALTHY) {
             findings.problem(
                     "the metadata have " + (metadata.isAvailable() ? "too few working replicas" : "no majority")
@@ -57,9 +58,11 @@ final class HealthExamination {
         partitions(Condition.RECOVERING, "have no majority in sync, and accept no records");
         partitions(Condition.UNDER_REPLICATED, "have too few working replicas");
         if (metadata.isAvailable()) {
-            health.notReady()
-                    .forEach((node, why) -> findings.problem(
-                            "node " + node + " is not ready: " + why, "stop no other node until it is ready"));
+            health.notReady().forEach((node, why) -> {
+                if (!health.diskTroubles().containsKey(node)) {
+                    findings.problem("node " + node + " is not ready: " + why, "stop no other node until it is ready");
+                }
+            });
         }
         health.drainingGroups().stream()
                 .filter(group -> group.deleted().plus(DRAIN_TIME).isBefore(now))
@@ -76,6 +79,14 @@ final class HealthExamination {
         return nodes(metadata, State.DOWN, State.EMPTY).isEmpty()
                 ? "the logs of these nodes name the damaged files: stop all nodes, and run holdfast node recover DATA_DIR on each (docs/operate/repair.md)"
                 : recovery(metadata);
+    }
+
+    private void disk(int node, String trouble) {
+        findings.problem(
+                "node " + node + ": " + trouble,
+                health.notReady().containsKey(node)
+                        ? "check that disk, and stop no other node; the node takes its leaderships back when the disk works"
+                        : "check that disk; the node keeps its leaderships unless most nodes have much faster disks");
     }
 
     private void countsOfOlderVersion() {

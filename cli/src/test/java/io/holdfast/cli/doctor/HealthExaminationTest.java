@@ -48,6 +48,30 @@ class HealthExaminationTest {
                 .doesNotContain("topic delete live", "recent");
     }
 
+    @Test
+    void shouldNameEachTroubledDiskOnce() {
+        Findings findings = new Findings();
+        Map<Integer, String> troubles = Map.of(1, "the disk of /a hangs", 2, "the disk of /b is slow");
+
+        new HealthExamination(
+                        findings,
+                        new HealthDescription(
+                                0,
+                                0,
+                                HEALTHY,
+                                Map.of(),
+                                Map.of(1, "the disk of /a hangs"),
+                                List.of(),
+                                List.of(),
+                                troubles))
+                .run(NOW);
+
+        assertThat(findings.hasProblem()).isTrue();
+        assertThat(findings.all())
+                .extracting(Findings.Finding::what)
+                .containsExactlyInAnyOrder("node 1: the disk of /a hangs", "node 2: the disk of /b is slow");
+    }
+
     private static Replication group(Condition condition, State second, State third) {
         return new Replication(condition, Map.of(1, State.IN_SYNC, 2, second, 3, third));
     }

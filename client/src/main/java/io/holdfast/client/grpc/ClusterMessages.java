@@ -115,6 +115,10 @@ public final class ClusterMessages {
         cluster.getNodesList().stream()
                 .filter(node -> !node.getNotReady().isEmpty())
                 .forEach(node -> notReady.put(node.getNode().getNodeId(), node.getNotReady()));
+        Map<Integer, String> diskTroubles = new TreeMap<>();
+        cluster.getNodesList().stream()
+                .filter(node -> !node.getDiskTrouble().isEmpty())
+                .forEach(node -> diskTroubles.put(node.getNode().getNodeId(), node.getDiskTrouble()));
         return new HealthDescription(
                 cluster.getUnavailable().getCount(),
                 cluster.getUnderReplicated().getCount(),
@@ -128,7 +132,8 @@ public final class ClusterMessages {
                 cluster.getDeletedHomesList().stream()
                         .map(home -> new HealthDescription.DeletedHome(
                                 home.getName(), home.getTopic(), CommonMessages.fromProto(home.getDeleted())))
-                        .toList());
+                        .toList(),
+                Collections.unmodifiableMap(diskTroubles));
     }
 
     private static Replication fromProto(ReplicationStatus status) {

@@ -11,6 +11,7 @@ import io.holdfast.consensus.raft.GroupFailure.Reason;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.Participation;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,10 @@ final class SharedGroup implements ReplicatedGroup {
     private volatile @Nullable Opened opened;
 
     private volatile @Nullable GroupView view;
+    private volatile Participation participation = Participation.FULL;
+    private volatile long graceMs;
+    /** The results of proposals and reads. A loop that waits for the disk cannot fail them. */
+    private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
 
     private record Opened(OpenGroup replica, GroupMachine machine) {}
 
@@ -67,6 +73,12 @@ final class SharedGroup implements ReplicatedGroup {
             }
             opened = new Opened(host.open(group, machine, changed -> view = changed), machine);
             isOpen = true;
+            onLoop(replica -> {
+                replica.member()
+                        .setMayLead(
+                                participation == Participation.FULL, host.loop().nowMs());
+                replica.member().setGraceMs(graceMs);
+            });
         } finally {
             if (!isOpen) {
                 machine.close();
@@ -116,7 +128,7 @@ final class SharedGroup implements ReplicatedGroup {
     @Override
     public boolean isLeader() {
         GroupView now = view;
-        return now != null && now.isLeader();
+        return now != null && now.isLeader() && participation == Participation.FULL;
     }
 
     @Override
@@ -126,6 +138,7 @@ final class SharedGroup implements ReplicatedGroup {
         return now != null
                 && open != null
                 && now.isReady()
+                && participation == Participation.FULL
                 && open.machine.lastApplied().term() == now.term();
     }
 
@@ -139,7 +152,9 @@ final class SharedGroup implements ReplicatedGroup {
     public int leaderNode() {
         GroupView now = view;
         String leader = now == null ? null : now.leader();
-        return leader == null ? 0 : Peer.nodeIdOf(leader);
+        return leader == null
+                ? 0
+                : participation.leaderNode(Peer.nodeIdOf(leader), host.self().nodeId());
     }
 
     @Override
@@ -159,6 +174,29 @@ final class SharedGroup implements ReplicatedGroup {
     public void elect() {
         if (leaderNode() == 0) {
             onLoop(replica -> replica.member().standUnlessElecting(host.loop().nowMs()));
+        }
+    }
+
+    @Override
+    public void setParticipation(Participation wanted) {
+        if (wanted == participation) {
+            return;
+        }
+        // First, so that no proposal that follows a failed one enters the log in the same term.
+        onLoop(replica -> replica.member()
+                .setMayLead(wanted == Participation.FULL, host.loop().nowMs()));
+        participation = wanted;
+        if (wanted == Participation.NONE) {
+            unanswered.forEach(
+                    result -> host.answerStuck(() -> result.completeExceptionally(GroupFailure.diskHangs(true))));
+        }
+    }
+
+    @Override
+    public void setGraceMs(long millis) {
+        if (millis != graceMs) {
+            graceMs = millis;
+            onLoop(replica -> replica.member().setGraceMs(millis));
         }
     }
 
@@ -249,6 +287,13 @@ final class SharedGroup implements ReplicatedGroup {
         Opened open = opened;
         if (open == null) {
             result.completeExceptionally(closed());
+            return result;
+        }
+        unanswered.add(
+                result); // before the check, so that either this call or the change of participation sees the other
+        result.whenComplete((answer, failure) -> unanswered.remove(result));
+        if (participation == Participation.NONE) {
+            result.completeExceptionally(GroupFailure.diskHangs(false));
             return result;
         }
         host.loop().execute(() -> {

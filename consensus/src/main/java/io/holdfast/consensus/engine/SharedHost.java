@@ -1,6 +1,7 @@
 package io.holdfast.consensus.engine;
 
 import com.google.common.collect.Comparators;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.engine.member.Members;
 import io.holdfast.consensus.engine.member.Message;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -61,6 +62,8 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
     private final LargeEntries large = new LargeEntries(PayloadStore.WRITTEN_ONCE_BYTES_MIN, payloadThreads);
     private final ExecutorService events =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("partition-events", true));
+    private final ExecutorService stuckAnswers =
+            ThreadPools.upTo(APPLY_THREADS, new DefaultThreadFactory("partition-refusals", true));
     /** The groups that have a log here. */
     private final Set<GroupId> known = ConcurrentHashMap.newKeySet();
 
@@ -138,6 +141,11 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
     @Override
     public <T> T ask(Function<Journal, T> question) throws IOException {
         return loop.call(() -> question.apply(journal));
+    }
+
+    /** Answers a caller while the disk hangs. What follows an answer may block, and all other threads may be waiting for the disk. */
+    void answerStuck(Runnable completion) {
+        ThreadPools.tryExecute(stuckAnswers, completion);
     }
 
     NodeLinks links() {
@@ -317,6 +325,7 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
         payloadThreads.shutdown();
         checkpointThreads.shutdown();
         events.shutdown();
+        stuckAnswers.shutdown();
         journal.close();
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.consensus.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.FollowMetadataResponse;
@@ -13,8 +14,12 @@ import io.holdfast.storage.state.StateTables.Table;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metadata on a node that does not vote in the metadata group. It gets the commands that voters have applied, which are therefore
@@ -22,6 +27,7 @@ import java.util.function.LongSupplier;
  * the node continues from there. Any thread.
  */
 final class FollowedMetadata {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowedMetadata.class);
     static final byte[] KEY = "metadata".getBytes(UTF_8);
     private static final long STORE_AFTER_NANOS = 5_000_000_000L;
     private static final long LEADER_KNOWN_NANOS = 3_000_000_000L;
@@ -29,12 +35,17 @@ final class FollowedMetadata {
     private final StateTables tables;
     private final LongSupplier nanoClock;
     private final Consumer<MetadataImage> onChange;
+    private final Executor storer;
+    private final AtomicBoolean isStoring = new AtomicBoolean();
+    /** Held while the image is written. Taken before this object's lock, which no thread holds while it waits for the disk. */
+    private final Object storeLock = new Object();
+
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile VoterAnswer latest;
     private volatile long index;
     private long nowMs;
     private long storedIndex;
-    private long storedAt;
+    private volatile long storedAt;
 
     /** The latest answer of a voter. */
     private record VoterAnswer(int leaderNode, long term, List<Peer> voters, long votersIndex, long atNanos) {}
@@ -42,8 +53,10 @@ final class FollowedMetadata {
     /**
      * @param nanoClock like {@link System#nanoTime}
      * @param onChange is called with each new image; must not block
+     * @param storer writes the image, so that the node follows the metadata even while its disk hangs
      */
-    FollowedMetadata(StateTables tables, LongSupplier nanoClock, Consumer<MetadataImage> onChange) {
+    FollowedMetadata(StateTables tables, LongSupplier nanoClock, Consumer<MetadataImage> onChange, Executor storer) {
+        this.storer = storer;
         this.tables = tables;
         this.nanoClock = nanoClock;
         this.onChange = onChange;
@@ -78,7 +91,25 @@ final class FollowedMetadata {
     }
 
     /** Applies the answer of another node, except for commands that were already applied. Stores the image from time to time. */
-    synchronized void take(FollowMetadataResponse answer) throws IOException {
+    void take(FollowMetadataResponse answer) throws IOException {
+        apply(answer);
+        if (nanoClock.getAsLong() - storedAt > STORE_AFTER_NANOS && isStoring.compareAndSet(false, true)) {
+            ThreadPools.tryExecute(storer, this::storeOrWarn);
+        }
+    }
+
+    private void storeOrWarn() {
+        try {
+            store();
+        } catch (IOException e) {
+            storedAt = nanoClock.getAsLong();
+            LOG.warn("cannot store the metadata, and tries again later: {}", e.getMessage());
+        } finally {
+            isStoring.set(false);
+        }
+    }
+
+    private synchronized void apply(FollowMetadataResponse answer) throws IOException {
         MetadataImage before = image;
         if (answer.hasImage() && answer.getImage().getAppliedIndex() > index) {
             restore(answer.getImage());
@@ -96,9 +127,6 @@ final class FollowedMetadata {
         if (image != before) {
             onChange.accept(image);
         }
-        if (nanoClock.getAsLong() - storedAt > STORE_AFTER_NANOS) {
-            store();
-        }
     }
 
     private void keep(FollowMetadataResponse answer) {
@@ -112,13 +140,19 @@ final class FollowedMetadata {
     }
 
     /** Stores the image durably if it has changed. */
-    synchronized void store() throws IOException {
-        if (index > storedIndex) {
-            MetadataImageRow row = image.toRow(index, 0, nowMs);
-            tables.write(new Update().put(Table.NODE, KEY, row.toByteArray()));
-            storedIndex = index;
-            storedAt = nanoClock.getAsLong();
+    void store() throws IOException {
+        synchronized (storeLock) {
+            if (index > storedIndex) {
+                MetadataImageRow row = row();
+                tables.write(new Update().put(Table.NODE, KEY, row.toByteArray()));
+                storedIndex = row.getAppliedIndex();
+                storedAt = nanoClock.getAsLong();
+            }
         }
+    }
+
+    private synchronized MetadataImageRow row() {
+        return image.toRow(index, 0, nowMs);
     }
 
     MetadataImage image() {

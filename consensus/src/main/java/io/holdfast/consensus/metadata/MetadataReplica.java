@@ -72,7 +72,7 @@ public final class MetadataReplica {
      *
      * @param self this node
      * @param members the first voters of a new group; if this node is not one of them, the current voters
-     * @param installer copies checkpoints
+     * @param installer copies checkpoints, and stores the metadata that other nodes have sent
      * @param requests answers nodes that follow
      * @param onChange is called with each new image, and possibly with older ones, on the thread that created it; must not block
      */
@@ -91,7 +91,7 @@ public final class MetadataReplica {
                 self,
                 groups.closed(GroupId.METADATA, ClosedState.neverOpened(members)),
                 members,
-                new FollowedMetadata(tables, System::nanoTime, onChange),
+                new FollowedMetadata(tables, System::nanoTime, onChange, installer),
                 requests,
                 onNews -> new MetadataMachine(tables, source, listener, installer, onChange, onNews));
         replica.followed.load();

@@ -240,6 +240,13 @@ public final class PartitionReplica implements Replica {
         }
     }
 
+    /** Called when the other nodes must serve the partition for now. Ends the calls that wait here, so that they can go there. */
+    public void standsAside() {
+        writes.refuseWaiting();
+        ends.wakeAll();
+        components.forEach(component -> component.leadershipLost(notLeader()));
+    }
+
     @Override
     public Refusal notLeader() {
         return GroupFailure.notLeader(group, addressOf);

@@ -48,6 +48,11 @@ public final class GroupFailure extends Exception {
                 : unavailable(WriteOutcome.WRITE_OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()));
     }
 
+    /** The failure of a replica with {@link Participation#NONE}. */
+    public static GroupFailure diskHangs(boolean isAppended) {
+        return new GroupFailure(Reason.NOT_LEADER, isAppended, "the disk of this node hangs");
+    }
+
     private Refusal refusal(ReplicatedGroup group, IntFunction<String> addressOf) {
         return switch (reason) {
             case NOT_LEADER -> notLeader(group, addressOf, outcome());

@@ -115,6 +115,16 @@ public final class MovableGroup implements ReplicatedGroup {
     }
 
     @Override
+    public void setParticipation(Participation participation) {
+        current.setParticipation(participation);
+    }
+
+    @Override
+    public void setGraceMs(long graceMs) {
+        current.setGraceMs(graceMs);
+    }
+
+    @Override
     public CompletableFuture<Void> transferLeadership(Peer to, Duration timeout) {
         return current.transferLeadership(to, timeout);
     }

@@ -75,6 +75,18 @@ public interface ReplicatedGroup {
         return transferLeadership(to, timeout);
     }
 
+    /**
+     * Applies until the next call, also after the replica is closed and opened. A leader gives up its leadership, and its proposals fail.
+     * Waits neither for the disk nor for a thread that does. One thread at a time.
+     */
+    void setParticipation(Participation participation);
+
+    /**
+     * Lengthens the timeouts of elections, and those after which a leader steps down, by about this time. Each vote needs several
+     * flushes, so with slow disks no election would otherwise end in time. Otherwise like {@link #setParticipation}.
+     */
+    void setGraceMs(long graceMs);
+
     // ---- the log
 
     /** Index of the last entry that this replica has applied; -1 if there is none. */

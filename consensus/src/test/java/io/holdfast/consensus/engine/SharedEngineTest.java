@@ -9,6 +9,7 @@ import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.raft.Participation;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.RaftTrio;
@@ -108,6 +109,29 @@ class SharedEngineTest {
                     SharedTrio.propose(leader.replica(group), "small").join();
                     return machine.lastThread().startsWith("partition-loop");
                 });
+    }
+
+    @Test
+    void shouldFailProposalsWhileTheLoopHangsAndFollowAfterwards() throws Exception {
+        GroupId group = start(1, SETTINGS);
+        Node sick = trio.awaitLeader(group);
+        ReplicatedGroup replica = sick.replica(group);
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        sick.host().loop().execute(disk::join);
+        try {
+            CompletableFuture<?> stuck = SharedTrio.propose(replica, "stuck");
+
+            replica.setParticipation(Participation.NONE);
+
+            RaftTrio.await(stuck::isCompletedExceptionally);
+            assertThat(SharedTrio.propose(replica, "refused")).isCompletedExceptionally();
+            assertThat(replica.leaderNode()).isZero();
+            trio.awaitLeader(group).write(group, "elsewhere");
+        } finally {
+            disk.complete(null);
+        }
+        replica.setParticipation(Participation.FOLLOWER);
+        RaftTrio.await(() -> sick.texts(group).equals(List.of("elsewhere")));
     }
 
     @Test

@@ -68,7 +68,7 @@ class FollowedMetadataTest {
     @Test
     void shouldKnowNoLeaderThatItHasNotHeardOfForAWhile() throws IOException {
         long[] now = {0};
-        FollowedMetadata node = new FollowedMetadata(tables, () -> now[0], image -> {});
+        FollowedMetadata node = new FollowedMetadata(tables, () -> now[0], image -> {}, Runnable::run);
         node.take(FollowMetadataResponse.newBuilder().setLeaderNode(2).build());
         assertThat(node.leaderNode()).isEqualTo(2);
         now[0] = 4_000_000_000L;
@@ -77,7 +77,7 @@ class FollowedMetadataTest {
 
     @Test
     void shouldBelieveTheLatestOfWhatVotersSayOfWhoVotes() throws IOException {
-        FollowedMetadata node = new FollowedMetadata(tables, () -> 0, image -> {});
+        FollowedMetadata node = new FollowedMetadata(tables, () -> 0, image -> {}, Runnable::run);
         node.take(voters(7, 1, 2, 3));
         node.take(voters(5, 1, 2, 4));
         assertThat(node.voters()).extracting("nodeId").containsExactly(1, 2, 3);
@@ -168,7 +168,7 @@ class FollowedMetadataTest {
         }
 
         private FollowedMetadata start() throws IOException {
-            FollowedMetadata started = new FollowedMetadata(tables, () -> nanos, image -> {});
+            FollowedMetadata started = new FollowedMetadata(tables, () -> nanos, image -> {}, Runnable::run);
             started.load();
             lastIndex = started.index();
             return started;

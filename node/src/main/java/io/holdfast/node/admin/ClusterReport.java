@@ -196,6 +196,7 @@ final class ClusterReport {
                 ? CompletableFuture.completedFuture(true)
                 : state.health().refresh(node, channels, PING_MS);
         return answers.thenApply(isReachable -> status.setReachable(isReachable)
+                .setDiskTrouble(isReachable ? state.disks().of(node.getNodeId()).getTrouble() : "")
                 .setNotReady(
                         isReachable ? state.health().report(node.getNodeId()).getNotReady() : "")
                 .build());

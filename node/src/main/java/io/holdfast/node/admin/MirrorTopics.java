@@ -97,13 +97,17 @@ public final class MirrorTopics {
                 ? TopicPlan.planOwn(
                         image,
                         node.metadata().voters(),
-                        node.state()::isDown,
+                        node.state()::isDownOrSick,
                         request.getTopic(),
                         config.getPartitions(),
                         request.getReplicas(),
                         limits.partitionsPerTopicMax())
                 : TopicPlan.forMirror(
-                        image, node.state()::isDown, present, config.getPartitions(), limits.partitionsPerTopicMax());
+                        image,
+                        node.state()::isDownOrSick,
+                        present,
+                        config.getPartitions(),
+                        limits.partitionsPerTopicMax());
         int added = placed.getAssignmentsCount() - (present == null ? 0 : present.getAssignmentsCount());
         if (added > 0) {
             node.memory()

@@ -78,7 +78,7 @@ final class TopicUpdates {
                             if (wanted.getPartitions() != topic.getAssignmentsCount()) {
                                 TopicPlan.grow(
                                         image,
-                                        state::isDown,
+                                        state::isDownOrSick,
                                         topic,
                                         wanted.getPartitions(),
                                         limits.partitionsPerTopicMax());
@@ -151,7 +151,7 @@ final class TopicUpdates {
         }
         MetadataCommand command = MetadataCommand.newBuilder()
                 .setAddPartitions(TopicPlan.grow(
-                        image, state::isDown, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
+                        image, state::isDownOrSick, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
                 .build();
         memory.grow(
                 StateKind.METADATA,

@@ -36,6 +36,9 @@ public final class HealthWatch implements Closeable {
     private final Consumer<String> onReadiness;
     private final ReplicaChecks checks;
     private final Set<Integer> asking = ConcurrentHashMap.newKeySet();
+    /** The result of the last examination. */
+    private String notReady = ClusterHealth.NOT_EXAMINED.getNotReady();
+
     private boolean hasOpened;
     /** Whether the node has not been ready since its start, or since it was paused or cut off. */
     private boolean isReturning = true;
@@ -125,11 +128,12 @@ public final class HealthWatch implements Closeable {
         boolean wasLoading = state.isLoading(); // before the round, which must have seen the confirmed metadata
         HealthReport.Builder report = checks.round(isReturning);
         String incarnation = metadata.self().incarnation();
-        String before = health.report(state.nodeId()).getNotReady();
+        String before = notReady;
         health.reported(state.nodeId(), incarnation, report.setNotReady(before).build()); // readiness depends on it
         String why = Readiness.whyNot(
                 state, wasLoading || isCutOff(), checks.awaited(), MissingCopies.of(state, isReturning));
         isReturning &= !why.isEmpty() || checks.missesTopics();
+        notReady = why;
         publish(why);
         health.reported(state.nodeId(), incarnation, report.setNotReady(why).build());
         if (why.isEmpty() != before.isEmpty()) {
@@ -137,8 +141,12 @@ public final class HealthWatch implements Closeable {
         }
     }
 
-    /** A node that was paused or cut off has missed as much as one that was down. */
+    /** A node that was paused or cut off, or whose disk hung, has missed as much as one that was down. */
     private void noticeReturn() {
+        if (state.disks().of(state.nodeId()).getIsHung()) {
+            isReturning = true;
+            checks.awaitAll();
+        }
         if (health.of(GroupId.METADATA).isAvailable()) {
             long now = System.nanoTime();
             if (now - contactNanos > ReplicaProgress.LAG_NANOS_MAX) {

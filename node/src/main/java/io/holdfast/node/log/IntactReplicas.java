@@ -51,6 +51,7 @@ public final class IntactReplicas {
         PartitionReplica replica = node.state().replica(group);
         return replica != null
                         && replica.damage() == null
+                        && !node.state().disks().standsAsideHere(group)
                         && (acceptsAny || node.state().health().substituteFor(group) == 0)
                         && !context.acceptsAnyReplica()
                 ? node.forwarder().retry(context, group, local)

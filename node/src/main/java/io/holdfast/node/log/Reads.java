@@ -80,11 +80,12 @@ public final class Reads {
     /** The local replica of a partition. Fails with a hint to another node if there is none. */
     PartitionReplica replica(GroupId group) {
         PartitionReplica replica = state.replica(group);
-        if (replica == null || replica.damage() != null) {
+        if (replica == null || replica.damage() != null || state.disks().standsAsideHere(group)) {
             state.checkNotDeleted(group);
             int leader = state.leader(group);
             boolean elsewhere = leader != 0 && leader != state.nodeId();
             if (replica != null
+                    && replica.damage() != null
                     && (!elsewhere || state.damaged().stoppedNodes(group).contains(leader))) {
                 throw Refusal.of(
                         ErrorReason.ERROR_REASON_DATA_DAMAGED,

@@ -12,6 +12,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
+import io.holdfast.internal.v1.DiskReport;
 import io.holdfast.internal.v1.HealthReport;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.NodeRow;
@@ -96,9 +97,14 @@ public final class ClusterHealth {
         metadataVoters = voters;
     }
 
+    /** A sick disk shows at once, because the examination of the replicas can itself wait for it. */
     public HealthReport report(int node) {
         Heard heard = reports.get(node);
-        return heard == null ? NOT_EXAMINED : heard.report;
+        HealthReport report = heard == null ? NOT_EXAMINED : heard.report;
+        DiskReport disk = state.disks().of(node);
+        return disk.getIsSick()
+                ? report.toBuilder().setNotReady(disk.getTrouble()).build()
+                : report;
     }
 
     // ---- questions
@@ -125,8 +131,11 @@ public final class ClusterHealth {
                 && report(node).getNotReady().isEmpty();
     }
 
-    /** Another node that is in sync, if the replica on this node is no member of its group yet. Otherwise 0. */
+    /** Another node that can answer, if the replica on this node is no member of its group yet, or its disk is sick. Otherwise 0. */
     public int substituteFor(GroupId group) {
+        if (state.disks().standsAsideHere(group)) {
+            return state.leader(group);
+        }
         ReplicaState own = reportedState(group, state.nodeId());
         return own == REPLICA_STATE_EMPTY || own == REPLICA_STATE_JOINING
                 ? of(group).inSync().stream().findFirst().orElse(0)

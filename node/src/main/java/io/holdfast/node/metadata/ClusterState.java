@@ -54,6 +54,7 @@ public final class ClusterState {
     private final DamagedReplicas damaged;
     private final NodeProcesses processes;
     private final ClusterHealth health = new ClusterHealth(this);
+    private final ClusterDisks disks = new ClusterDisks(this, this::changed);
     private final MetadataLeases leases = new MetadataLeases(System::nanoTime);
     private final Map<Integer, Map<String, String>> gatewayAddresses = new ConcurrentHashMap<>();
 
@@ -191,9 +192,9 @@ public final class ClusterState {
         }
     }
 
-    /** Records the leader of a group without a replica on this node, as another node has reported it; 0 if that node does not know it. */
+    /** Records the leader of a group without a working replica on this node, as another node has reported it; 0 if that node does not know it. */
     public void leaderHinted(GroupId group, int leaderNode) {
-        if (replicas.containsKey(group)) {
+        if (replicas.containsKey(group) && !disks.standsAsideHere(group)) {
             return;
         }
         if (leaderNode != 0) {
@@ -225,6 +226,10 @@ public final class ClusterState {
 
     public ClusterHealth health() {
         return health;
+    }
+
+    public ClusterDisks disks() {
+        return disks;
     }
 
     public DamagedReplicas damaged() {
@@ -283,12 +288,14 @@ public final class ClusterState {
 
     /** The known leader of a group, or else the node that should lead; 0 if there is none. */
     public int leader(GroupId group) {
-        PartitionReplica local = replicas.get(group);
+        PartitionReplica local = disks.standsAsideHere(group) ? null : replicas.get(group);
         int known = local == null ? 0 : local.group().leaderNode();
         if (known == 0 && (local == null || local.isSettled())) {
             known = leaders.getOrDefault(group, 0);
         }
-        return known != 0 && (local != null || mayStillLead(group, known)) ? known : placedLeader(group);
+        return known != 0 && (local != null || mayStillLead(group, known)) && !disks.standsAside(known, group)
+                ? known
+                : placedLeader(group);
     }
 
     /** For a group without a replica on this node. Nothing tells this node when the leader that it knows has changed. */
@@ -308,7 +315,7 @@ public final class ClusterState {
         PartitionReplica local = replicas.get(group);
         for (int node : order) {
             boolean cannot = node == nodeId && local != null && local.damage() != null;
-            if (!cannot && !isDown(node)) {
+            if (!cannot && !isDown(node) && !disks.standsAside(node, group)) {
                 return node;
             }
         }
@@ -329,6 +336,11 @@ public final class ClusterState {
     /** Whether a node does not answer. */
     public boolean isDown(int node) {
         return down.contains(node);
+    }
+
+    /** Whether a node is a bad place for new replicas, because it does not answer or has a sick disk. */
+    public boolean isDownOrSick(int node) {
+        return isDown(node) || disks.isSick(node);
     }
 
     /** Whether so many nodes do not answer that the others may have elected new leaders without this one. Lost nodes elect nobody. */

@@ -100,10 +100,9 @@ final class MetadataSpread {
         }
 
         private void look(int node, long pauseMs, CompletableFuture<Void> result) {
-            boolean isDown = state.isDown(node);
-            if ((isDown || hasLasted(patience)) && hasNoLease(node)) {
+            if ((state.isDownOrSick(node) || hasLasted(patience)) && hasNoLease(node)) {
                 result.complete(null);
-            } else if (isDown) {
+            } else if (state.isDown(node)) {
                 lookLater(node, pauseMs, result);
             } else {
                 hello.call(node, HelloRequest.getDefaultInstance(), LOOK_TIMEOUT)

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Transfers leaderships to the preferred leader, the first replica of each partition, so that the load is distributed. Few transfers at a
+ * Transfers leaderships to the preferred leader, the first replica of each partition whose disk is not sick, so that the load is
+ * distributed. Few transfers at a
  * time, only to a member that is ready, intact and caught up, and only after the leader has been stable for some seconds.
  */
 final class LeaderSpread {
@@ -57,7 +58,10 @@ final class LeaderSpread {
             if (replica == null || topic == null || now - leading.getValue() < QUIET_NANOS) {
                 continue;
             }
-            int preferred = topic.getAssignments(leading.getKey().partition()).getReplicaNodes(0);
+            int preferred = topic.getAssignments(leading.getKey().partition()).getReplicaNodesList().stream()
+                    .filter(node -> !state.disks().standsAside(node, leading.getKey()))
+                    .findFirst()
+                    .orElse(self);
             if (preferred != self && Successors.fitness(state, replica.group(), preferred) == Fitness.READY) {
                 transfer(replica.group(), preferred);
                 if (++begun == transfersMax) {

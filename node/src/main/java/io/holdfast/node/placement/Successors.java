@@ -17,6 +17,7 @@ public final class Successors {
         /** It could win the election, but would accept no writes until its node has started and applied the log. */
         NOT_READY,
         DAMAGED,
+        /** It lacks entries, or would refuse to lead because of its disk. */
         BEHIND
     }
 
@@ -38,7 +39,7 @@ public final class Successors {
     }
 
     static Fitness fitness(ClusterState state, ReplicatedGroup group, int node) {
-        if (!group.isCaughtUp(node)) {
+        if (!group.isCaughtUp(node) || state.disks().standsAside(node, group.group())) {
             return Fitness.BEHIND;
         }
         if (state.damaged().nodes(group.group()).contains(node)) {

@@ -113,6 +113,14 @@ final class GroupActivator {
         }
     }
 
+    /** Refuses those that wait for this node to activate a group. */
+    void giveUp(GroupId group) {
+        CompletableFuture<Void> done = activating.get(group);
+        if (done != null) {
+            done.completeExceptionally(noLeader());
+        }
+    }
+
     boolean isActivating(GroupId group) {
         return activating.containsKey(group);
     }
@@ -170,6 +178,7 @@ final class GroupActivator {
         Map<Integer, EntryId> ends = new HashMap<>();
         others.forEach((node, other) -> ends.put(node, LocalReplicas.logEnd(other.getLastEntry())));
         ends.put(state.nodeId(), group.logEnd());
+        ends.keySet().removeIf(node -> state.disks().standsAside(node, group.group()));
         List<Integer> order = state.placement(group.group());
         int best = ends.keySet().stream()
                 .max(Comparator.comparing((Integer node) -> ends.getOrDefault(node, EntryId.NONE))
@@ -204,7 +213,7 @@ final class GroupActivator {
         private final ReplicatedGroup handle;
         private final CompletableFuture<Void> done;
         private final long queuedNanos = System.nanoTime();
-        /** Number of other members whose nodes did not answer when the activation started. */
+        /** Number of other members whose nodes did not answer, or stood aside, when the activation started. */
         private long down;
 
         Activation(PartitionReplica replica, CompletableFuture<Void> done) {
@@ -218,7 +227,9 @@ final class GroupActivator {
             if (began - queuedNanos > BACKLOG_NANOS) {
                 backlogAtNanos = began;
             }
-            down = otherNodes(handle.members()).stream().filter(state::isDown).count();
+            down = otherNodes(handle.members()).stream()
+                    .filter(node -> state.isDown(node) || standsAside(node))
+                    .count();
             var late = timer.schedule(() -> done.completeExceptionally(noLeader()), WAKE_MS, TimeUnit.MILLISECONDS);
             done.whenComplete((ok, failure) -> {
                 late.cancel(false);
@@ -226,6 +237,11 @@ final class GroupActivator {
                 startWaiting();
             });
             openers.execute(this::open);
+        }
+
+        /** The activation does not wait for such a member. Its leader asks it to open later. */
+        private boolean standsAside(int node) {
+            return state.disks().standsAside(node, handle.group());
         }
 
         /** Whether this node refused to open its replica for a reason other than a lack of time. */
@@ -263,7 +279,9 @@ final class GroupActivator {
         private void askOthers() {
             Map<Integer, CompletableFuture<@Nullable ActivatedGroup>> answers = new HashMap<>();
             for (int node : otherNodes(handle.members())) {
-                answers.put(node, ask(node, List.of(handle.group())).thenApply(activated -> activated.get(0)));
+                if (!standsAside(node)) {
+                    answers.put(node, ask(node, List.of(handle.group())).thenApply(activated -> activated.get(0)));
+                }
             }
             CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                     .whenComplete((ok, failure) -> {

@@ -170,7 +170,7 @@ final class GroupHibernator {
                         && handle.leaderNode() == 0
                         && (end.equals(EntryId.NONE) || handle.appliedIndex() == end.index())) {
                     replicas.hibernate(replica);
-                    LOG.info("{} found no leader, and is closed to make room for other groups", handle.group());
+                    LOG.info("{} found no leader, and is closed until it is needed again", handle.group());
                 }
             }
         } catch (IOException | RuntimeException e) {

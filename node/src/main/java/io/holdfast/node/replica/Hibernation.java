@@ -4,6 +4,7 @@ import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.consensus.raft.Participation;
 import io.holdfast.internal.v1.ActivatedGroup;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.NodeChannels;
@@ -110,10 +111,19 @@ public final class Hibernation implements PartitionReplica.Activator {
         }
     }
 
+    /** Called when this node leaves a group to the others, because its disk is sick. May block. */
+    public void onStandAside(GroupId group) {
+        PartitionReplica replica = state.replica(group);
+        if (replica != null && state.disks().standsAsideHere(group)) {
+            activator.giveUp(group);
+            replica.standsAside();
+        }
+    }
+
     /** Called when a peer asks this node to open its replica, or to keep it open. */
     public CompletableFuture<ActivatedGroup> onActivate(GroupId group) {
         PartitionReplica replica = state.replica(group);
-        if (replica == null) {
+        if (replica == null || state.disks().participation(group) == Participation.NONE) {
             return CompletableFuture.completedFuture(ActivatedGroup.getDefaultInstance());
         }
         if (replica.isOpen()) {

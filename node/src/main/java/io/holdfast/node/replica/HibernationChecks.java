@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,9 +90,11 @@ public final class HibernationChecks {
             long hopeless = hopelessAt.computeIfAbsent(
                     group,
                     g -> now + GIVE_UP_NANOS + ThreadLocalRandom.current().nextLong(GIVE_UP_NANOS));
-            if (now > hopeless
+            // Only the first election after a replica has opened can wait for slow disks.
+            long graceNanos = TimeUnit.MILLISECONDS.toNanos(state.disks().graceMs(group));
+            if (now > hopeless + 2 * graceNanos
                     && !replica.hasSharedLog()
-                    && replicas.openLoad() >= CROWDED
+                    && (replicas.openLoad() >= CROWDED || graceNanos > 0)
                     && hibernator.giveUp(replica)) {
                 hopelessAt.remove(group);
             }
@@ -169,7 +172,7 @@ public final class HibernationChecks {
         order.removeIf(peer -> !names.contains(peer.name()));
         order.addAll(members);
         return order.stream()
-                .filter(peer -> !state.isDown(peer.nodeId()))
+                .filter(peer -> !state.isDownOrSick(peer.nodeId()))
                 .findFirst()
                 .filter(peer -> peer.nodeId() == state.nodeId())
                 .isPresent();

@@ -38,6 +38,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,8 @@ import org.slf4j.LoggerFactory;
  * <p>When a process ends, its kernel closes the connections and refuses new ones. Both together are proof: a connection broke, and no
  * process listens on the port. A paused or disconnected node gives no such proof. In this case the election timeouts decide, which can
  * therefore be long enough not to expire under load.
+ *
+ * <p>A leader whose disk is sick is replaced in the same way, as soon as it says so in its answer to a ping. It need not help.
  *
  * <p>Only one surviving member should start an election; otherwise votes are split. It must have the most complete log, or the others
  * refuse to vote for it. The survivors therefore ask each other how far their logs reach, and the member with the most complete log starts
@@ -68,6 +71,9 @@ public final class PeerWatch implements Closeable {
     private final ScheduledExecutorService timer;
     private final Consumer<String> onRemoved;
     private final Map<Integer, String> watched = new ConcurrentHashMap<>();
+    /** The sick nodes whose groups are getting new leaders. */
+    private final Set<Integer> deposing = ConcurrentHashMap.newKeySet();
+
     private final Runnable watcher = this::watchAll;
     private volatile boolean closed;
 
@@ -98,7 +104,7 @@ public final class PeerWatch implements Closeable {
      */
     private void ping() {
         watched.forEach((node, address) -> {
-            channels.to(address).resetConnectBackoff();
+            channels.retryNow(address);
             channels.ask(address, PING_MS, stub -> stub.hello(greeting(node))).whenComplete((answer, failure) -> {
                 if (failure == null) {
                     ClusterFormation.checkNotSuperseded(state.clusterId(), answer, onRemoved);
@@ -111,6 +117,8 @@ public final class PeerWatch implements Closeable {
                 }
                 if (watched.containsKey(node)) {
                     state.setDown(node, !answers);
+                    state.disks().reported(node, answers && answer.hasDisk() ? answer.getDisk() : null);
+                    deposeIfSick(node);
                     if (answers) {
                         state.processes().answered(node, answer.getProcess());
                         state.setGatewayAddresses(node, answer.getGatewayAddressesMap());
@@ -123,6 +131,18 @@ public final class PeerWatch implements Closeable {
                 }
             });
         });
+    }
+
+    private void deposeIfSick(int node) {
+        if (state.disks().isSick(node) && deposing.add(node)) {
+            run(() -> {
+                try {
+                    electWithout(node, group -> state.disks().standsAside(node, group));
+                } finally {
+                    deposing.remove(node);
+                }
+            });
+        }
     }
 
     private HelloRequest greeting(int node) {
@@ -150,6 +170,7 @@ public final class PeerWatch implements Closeable {
             if (gone) {
                 state.setDown(node, false);
                 state.setGatewayAddresses(node, Map.of());
+                state.disks().reported(node, null);
                 state.damaged().reported(node, Set.of(), Set.of());
             }
             return gone;
@@ -198,11 +219,11 @@ public final class PeerWatch implements Closeable {
             LOG.info("node {} has stopped: no process listens at {}", node, address);
             state.setDown(node, true);
             state.processes().ended(node, process);
-            electWithout(node);
+            electWithout(node, group -> true);
         }
     }
 
-    private void electWithout(int dead) {
+    private void electWithout(int dead, Predicate<GroupId> isChosen) {
         List<ReplicatedGroup> led = new ArrayList<>();
         if (metadata.group().leaderNode() == dead) {
             led.add(metadata.group());
@@ -212,6 +233,7 @@ public final class PeerWatch implements Closeable {
                 led.add(replica.group());
             }
         });
+        led.removeIf(group -> !isChosen.test(group.group()));
         if (led.isEmpty()) {
             return;
         }

@@ -39,7 +39,11 @@ public final class AnyReplica {
 
     /** This node if it has a readable replica, or else the first one that has; 0 if none has. */
     static int node(ClusterState state, GroupId group) {
-        Set<Integer> nodes = Maps.filterValues(state.health().of(group).replicas(), one -> !UNREADABLE.contains(one))
+        Set<Integer> nodes = Maps.filterEntries(
+                        state.health().of(group).replicas(),
+                        one -> !UNREADABLE.contains(one.getValue())
+                                && !(one.getKey() == state.nodeId()
+                                        && state.disks().standsAsideHere(group)))
                 .keySet();
         return nodes.contains(state.nodeId())
                 ? state.nodeId()

@@ -45,7 +45,7 @@ public final class SystemShards {
                 : metadata.getOrCreateTopic(
                                 topic,
                                 image -> TopicPlan.plan(
-                                        image, metadata.voters(), state::isDown, topic, SHARDS, 0, SHARDS),
+                                        image, metadata.voters(), state::isDownOrSick, topic, SHARDS, 0, SHARDS),
                                 context.left())
                         .thenApply(created -> of(created, name));
     }

@@ -130,6 +130,7 @@ public final class NodeOperations {
         if (known != null) {
             response.setMetadataVersion(known.image().version());
             response.setProcess(known.processes().own());
+            known.disks().own().ifPresent(response::setDisk);
             if (request.getLeasingNode() != 0) {
                 known.leases().announced(request.getLeasingNode());
             }

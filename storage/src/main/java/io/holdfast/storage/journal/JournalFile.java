@@ -1,5 +1,6 @@
 package io.holdfast.storage.journal;
 
+import io.holdfast.storage.log.DiskCalls;
 import io.holdfast.storage.log.ReadErrors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -211,7 +212,7 @@ final class JournalFile implements Closeable {
     }
 
     void force() throws IOException {
-        channel.force(false);
+        DiskCalls.run(path, () -> channel.force(false));
     }
 
     @Override

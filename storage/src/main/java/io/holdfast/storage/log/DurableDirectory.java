@@ -53,7 +53,7 @@ public final class DurableDirectory {
     /** Flushes the names in a directory to disk. */
     public static void force(Path directory) throws IOException {
         try (FileChannel handle = FileChannel.open(directory, StandardOpenOption.READ)) {
-            handle.force(true);
+            DiskCalls.run(directory, () -> handle.force(true));
         }
     }
 

@@ -107,7 +107,7 @@ final class GrowingFile implements Closeable {
     /** Returns when everything that was appended so far is on disk. */
     void force() throws IOException {
         writeTail();
-        channel.force(false);
+        DiskCalls.run(path, () -> channel.force(false));
     }
 
     /** Fills the buffer with the bytes from this position on. */

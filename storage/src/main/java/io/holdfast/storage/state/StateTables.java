@@ -1,6 +1,7 @@
 package io.holdfast.storage.state;
 
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.DiskCalls;
 import io.holdfast.storage.log.FailedWriteException;
 import io.holdfast.storage.log.FlushedMark;
 import io.holdfast.storage.log.ReadErrors;
@@ -310,7 +311,7 @@ public final class StateTables implements Closeable {
                 step.addTo(batch, this);
             }
             long before = db.getLatestSequenceNumber();
-            db.write(how, batch);
+            DiskCalls.run(directory, () -> db.write(how, batch));
             if (how.sync()) { // not the latest number, which may belong to a later update that is not flushed
                 mark(before + batch.count());
             }

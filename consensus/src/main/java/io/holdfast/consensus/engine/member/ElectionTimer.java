@@ -22,11 +22,22 @@ final class ElectionTimer {
     /** Trials since this member has last voted or heard a leader. */
     private int trials;
 
+    private long graceMs;
+
     ElectionTimer(MemberOutput out, Timing timing, RandomGenerator random, long nowMs) {
         this.out = out;
         this.timing = timing;
         this.random = random;
         restart(nowMs);
+    }
+
+    /** Stretches all timeouts by the same factor, so that they stay far enough apart to prevent split votes. */
+    void setGraceMs(long millis) {
+        graceMs = millis;
+    }
+
+    long graceMs() {
+        return graceMs;
     }
 
     void restart(long nowMs) {
@@ -59,14 +70,14 @@ final class ElectionTimer {
 
     /** Whether this member has voted so recently that the election may still succeed. */
     boolean isElecting(long nowMs) {
-        return nowMs < electingUntilMs;
+        return nowMs - graceMs < electingUntilMs;
     }
 
     /** The leader has sent a message about this group. */
     void leaderSeen(long nowMs) {
         trials = 0;
         leaderSeenMs = nowMs;
-        electingUntilMs = nowMs;
+        electingUntilMs = Long.MIN_VALUE;
         restart(nowMs);
     }
 
@@ -76,12 +87,12 @@ final class ElectionTimer {
 
     /** Whether the leader was heard from so recently that no other member should depose it. */
     boolean hears(String leader, long nowMs) {
-        return nowMs - silentSince(leader) < timing.electionMin();
+        return nowMs - silentSince(leader) < timing.electionMin() + graceMs;
     }
 
     /** @param leader null if none is known */
     boolean hasEnded(@Nullable String leader, long nowMs) {
-        return nowMs - silentSince(leader) >= timeoutMs;
+        return nowMs - silentSince(leader) >= timeoutMs + timeoutMs * graceMs / timing.electionMin();
     }
 
     private long silentSince(@Nullable String leader) {

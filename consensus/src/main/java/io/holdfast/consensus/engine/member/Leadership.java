@@ -277,7 +277,7 @@ final class Leadership {
      * Returns false if a majority of the voters has not been heard from for too long. Also returns false if entries have waited too long for
      * voters whose nodes live, but have no open replica. Such entries use memory that other groups need.
      */
-    boolean tick(long nowMs) {
+    boolean tick(long nowMs, long graceMs) {
         if (successor != null && nowMs >= successorUntil) {
             successor = null;
         }
@@ -288,10 +288,11 @@ final class Leadership {
                 confirm(reads.round());
             }
         }
-        boolean isStuck =
-                log.commit() < log.last() && !members().isMajority(name -> isHeard(name, nowMs) && !isAbsent(name));
+        boolean isStuck = log.commit() < log.last()
+                && !members().isMajority(name -> isHeard(name, nowMs - graceMs) && !isAbsent(name));
         stuckSinceMs = isStuck ? Math.min(stuckSinceMs, nowMs) : Long.MAX_VALUE;
-        return members().isMajority(name -> isHeard(name, nowMs)) && stuckSinceMs > nowMs - timing.leadershipMax();
+        return members().isMajority(name -> isHeard(name, nowMs - graceMs))
+                && stuckSinceMs > nowMs - graceMs - timing.leadershipMax();
     }
 
     private boolean isHeard(String name, long nowMs) {

@@ -44,6 +44,8 @@ public final class Member {
     /** Set while this member asks for votes. */
     private @Nullable Candidacy candidacy;
 
+    private boolean mayLead = true;
+
     /**
      * @param term the last that {@link MemberLog#vote} stored; 0 if none
      * @param votedFor as stored then
@@ -221,11 +223,11 @@ public final class Member {
     /** The owner calls this several times per {@link Timing#retry}. */
     public void tick(long nowMs) {
         if (leadership != null) {
-            if (!leadership.tick(nowMs)) {
+            if (!leadership.tick(nowMs, timer.graceMs())) {
                 follow(null);
                 timer.restart(nowMs);
             }
-        } else if (timer.hasEnded(leader, nowMs) && log.members().isVoterInAny(self)) {
+        } else if (timer.hasEnded(leader, nowMs) && mayStand()) {
             stand(true, false, nowMs);
         } else if (candidacy != null) {
             candidacy.ask(members(), nowMs);
@@ -253,7 +255,7 @@ public final class Member {
 
     /** Stands for election at once, although other members may still hear their leader. For callers that know that it has failed. */
     public void stand(long nowMs) {
-        if (leadership == null && log.members().isVoterInAny(self)) {
+        if (leadership == null && mayStand()) {
             stand(false, true, nowMs);
         }
     }
@@ -266,6 +268,24 @@ public final class Member {
         if (leader == null && role != Role.CANDIDATE && !timer.isElecting(nowMs)) {
             stand(nowMs);
         }
+    }
+
+    /** A member that may not lead steps down, and does not stand for election. It still votes. */
+    public void setMayLead(boolean may, long nowMs) {
+        mayLead = may;
+        if (!may && role != Role.FOLLOWER) {
+            follow(null);
+            timer.restart(nowMs);
+        }
+    }
+
+    /** Waits this much longer for leaders, followers and votes. */
+    public void setGraceMs(long graceMs) {
+        timer.setGraceMs(graceMs);
+    }
+
+    private boolean mayStand() {
+        return mayLead && log.members().isVoterInAny(self);
     }
 
     private void stand(boolean isTrial, boolean isTransfer, long nowMs) {

@@ -16,6 +16,9 @@ final class RaftProps extends RaftProperties {
     private static final int ENTRY_OVERHEAD_BYTES = 64 << 10;
 
     private volatile Path storage;
+    private volatile long graceMs;
+    /** Ratis reads the minimum and then the maximum of a timeout, and fails if the grace has shrunk in between. */
+    private static final ThreadLocal<Long> GRACE_OF_MINIMUM = ThreadLocal.withInitial(() -> 0L);
 
     private RaftProps(Path storage) {
         this.storage = storage;
@@ -93,6 +96,23 @@ final class RaftProps extends RaftProperties {
         return name.equals(RaftServerConfigKeys.STORAGE_DIR_KEY)
                 ? List.of(new File(storage.toString()).getAbsoluteFile())
                 : super.getFiles(name, defaultValue);
+    }
+
+    /** Lengthens the first election after a replica has opened. The timeouts of later ones are fixed when it opens. */
+    void setGraceMs(long millis) {
+        graceMs = millis;
+    }
+
+    @Override
+    public TimeDuration getTimeDuration(String name, TimeDuration defaultValue, TimeUnit defaultUnit) {
+        TimeDuration value = super.getTimeDuration(name, defaultValue, defaultUnit);
+        if (name.equals(RaftServerConfigKeys.Rpc.FIRST_ELECTION_TIMEOUT_MIN_KEY)) {
+            GRACE_OF_MINIMUM.set(graceMs);
+            return value.add(millis(GRACE_OF_MINIMUM.get()));
+        }
+        return name.equals(RaftServerConfigKeys.Rpc.FIRST_ELECTION_TIMEOUT_MAX_KEY)
+                ? value.add(millis(2 * GRACE_OF_MINIMUM.get()))
+                : value;
     }
 
     /** Call it when the servers are built. Groups read their limit for pauses as the time for which a former leader is no candidate. */

@@ -8,6 +8,7 @@ import io.holdfast.consensus.raft.GroupFailure.Reason;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.Participation;
 import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The local replica of a group on Ratis. See {@link ReplicatedGroup} for its threads. */
 final class RatisGroup implements ReplicatedGroup {
+    private static final Duration STEP_DOWN_TIMEOUT = Duration.ofSeconds(3);
+
     private final RatisHost host;
     private final GroupId group;
     private final Peer self;
@@ -49,6 +52,8 @@ final class RatisGroup implements ReplicatedGroup {
     private volatile RaftServer.@Nullable Division division;
 
     private volatile ClosedState closedState;
+    private volatile Participation participation = Participation.FULL;
+    private volatile long graceMs;
 
     RatisGroup(RatisHost host, GroupId group, Peer self, RatisRequests requests, ClosedState closedState) {
         this.host = host;
@@ -61,7 +66,7 @@ final class RatisGroup implements ReplicatedGroup {
     @Override
     public void open(List<Peer> peers, GroupMachine machine) throws IOException {
         division = host.open(group, peers, machine);
-        host.accept(group);
+        host.accept(this);
     }
 
     @Override
@@ -117,15 +122,17 @@ final class RatisGroup implements ReplicatedGroup {
     }
 
     /** A replica that has stopped or was deleted still has its last role. */
-    private static boolean leads(RaftServer.Division open) {
-        return open.getInfo().isLeader() && open.getInfo().isAlive();
+    private boolean leads(RaftServer.Division open) {
+        return participation == Participation.FULL
+                && open.getInfo().isLeader()
+                && open.getInfo().isAlive();
     }
 
     @Override
     public int leaderNode() {
         RaftServer.Division open = division;
         RaftPeerId leader = open == null ? null : open.getInfo().getLeaderId();
-        return leader == null ? 0 : RatisIds.nodeId(leader);
+        return leader == null ? 0 : participation.leaderNode(RatisIds.nodeId(leader), self.nodeId());
     }
 
     @Override
@@ -302,6 +309,9 @@ final class RatisGroup implements ReplicatedGroup {
 
     private CompletableFuture<RaftClientReply> submit(Message message, RaftClientRequest.Type type) {
         RaftServer.Division open = division;
+        if (participation == Participation.NONE) {
+            return CompletableFuture.failedFuture(GroupFailure.diskHangs(false));
+        }
         return open == null ? CompletableFuture.failedFuture(closed()) : requests.submit(open, message, type);
     }
 
@@ -332,6 +342,7 @@ final class RatisGroup implements ReplicatedGroup {
         RaftServer.Division open = division;
         RaftPeerId leader = open == null ? null : open.getInfo().getLeaderId();
         if (open != null
+                && participation == Participation.FULL
                 && leader != null
                 && RatisIds.nodeId(leader) == deadNode
                 && open.getInfo().isFollower()) {
@@ -343,10 +354,36 @@ final class RatisGroup implements ReplicatedGroup {
     public void elect() {
         RaftServer.Division open = division;
         if (open != null
+                && participation == Participation.FULL
+                && !TransportType.awaitsElection(open)
                 && open.getInfo().getLeaderId() == null
                 && open.getInfo().isFollower()) {
             requests.startElection(open, RatisIds.of(self), term());
         }
+    }
+
+    /** To step down stores nothing, but needs the group's lock. If a thread hangs with that lock, the other members still elect a leader. */
+    @Override
+    public void setParticipation(Participation wanted) {
+        boolean wasLeader = isLeader();
+        participation = wanted;
+        if (wasLeader && wanted != Participation.FULL) {
+            host.runBlocking(
+                    () -> requests.transferLeadership(null, STEP_DOWN_TIMEOUT).exceptionally(deposed -> null));
+        }
+    }
+
+    Participation participation() {
+        return participation;
+    }
+
+    @Override
+    public void setGraceMs(long millis) {
+        graceMs = millis;
+    }
+
+    long graceMs() {
+        return graceMs;
     }
 
     @Override

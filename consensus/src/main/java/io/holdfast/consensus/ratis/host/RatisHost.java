@@ -12,6 +12,7 @@ import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.Participation;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
@@ -44,7 +45,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,6 +79,7 @@ public final class RatisHost implements GroupHost, Closeable {
     private final Peer self;
     private final Path storage;
     private final RaftTransport transport;
+    private final RaftProps properties;
     private final List<RaftServer> servers = new ArrayList<>();
     private final int entryBytesMax;
     private final long writeBufferBytes;
@@ -87,14 +89,14 @@ public final class RatisHost implements GroupHost, Closeable {
     private final LogLengths lengths;
     private final RatisJournal journal;
     /** The open groups whose logs are in Ratis' files. Each has a write buffer. */
-    private final Set<GroupId> withFiles = ConcurrentHashMap.newKeySet();
+    private final Map<GroupId, FileLogFlushes> withFiles = new ConcurrentHashMap<>();
 
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
     private final Map<GroupId, StateMachine> machines = new ConcurrentHashMap<>();
     private final Map<Long, Consumer<Channel>> otherProtocols = new ConcurrentHashMap<>();
-    /** The groups whose messages the transport accepts. */
-    private final Set<GroupId> accepted = ConcurrentHashMap.newKeySet();
+    /** The open groups. The transport accepts no messages for others. */
+    private final Map<GroupId, RatisGroup> accepted = new ConcurrentHashMap<>();
     /** Groups that open share it, and the host takes it alone to close: Ratis cannot close a group that is half open. */
     private final ReadWriteLock opening = new ReentrantReadWriteLock();
 
@@ -149,7 +151,7 @@ public final class RatisHost implements GroupHost, Closeable {
         this.journal = new RatisJournal(storage, journal, memory.share(MemoryUse.RAFT_INDEX), this::runBlocking);
         Path nothing = storage.resolve("none");
         DurableDirectory.create(nothing);
-        RaftProps properties = RaftProps.of(settings, nothing);
+        properties = RaftProps.of(settings, nothing);
         transport = new RaftTransport(new TransportSettings(
                 RatisIds.of(self),
                 clusterId,
@@ -160,7 +162,9 @@ public final class RatisHost implements GroupHost, Closeable {
                 REQUEST_TIMEOUT_MS,
                 Math.min(HEARTBEAT_TICK_MS, settings.electionTimeoutMin().toMillis() / 8),
                 settings.electionTimeoutMax().toMillis(),
-                id -> accepted.contains(RatisIds.group(id)),
+                id -> participation(id) != Participation.NONE,
+                id -> participation(id) == Participation.FULL,
+                id -> accepted(id).map(RatisGroup::graceMs).orElse(0L),
                 name -> removedPeers.test(name),
                 otherProtocols,
                 socket -> onSocket.accept(socket),
@@ -178,7 +182,15 @@ public final class RatisHost implements GroupHost, Closeable {
         RaftProps.endWaitAfterStepDown(properties);
     }
 
-    private void runBlocking(Runnable task) {
+    private Participation participation(RaftGroupId group) {
+        return accepted(group).map(RatisGroup::participation).orElse(Participation.NONE);
+    }
+
+    private Optional<RatisGroup> accepted(RaftGroupId group) {
+        return Optional.ofNullable(accepted.get(RatisIds.group(group)));
+    }
+
+    void runBlocking(Runnable task) {
         transport.workers().execute(task);
     }
 
@@ -225,6 +237,17 @@ public final class RatisHost implements GroupHost, Closeable {
     public void checkMemory() {
         writeBuffers.set(withFiles.size() * writeBufferBytes);
         lengths.check();
+    }
+
+    /** Lengthens the timeouts that all groups share. Pass the longest {@link ReplicatedGroup#setGraceMs grace} of a group. */
+    public void setGraceMs(long graceMs) {
+        properties.setGraceMs(graceMs);
+        transport.setGraceMs(graceMs);
+    }
+
+    /** Notices the logs in Ratis' files that wait for a flush. Call it about once a second. */
+    public void checkFlushes() {
+        withFiles.values().forEach(FileLogFlushes::check);
     }
 
     @Override
@@ -306,7 +329,7 @@ public final class RatisHost implements GroupHost, Closeable {
         DivisionInternals.stopPolling(division);
         boolean hasFiles = !(division.getRaftLog() instanceof JournalLog);
         if (hasFiles) {
-            withFiles.add(group);
+            withFiles.put(group, new FileLogFlushes(division.getRaftLog(), folder(group)));
         }
         if (hasFiles && group.isPartition()) {
             RaftLogBase log = (RaftLogBase) division.getRaftLog();
@@ -334,8 +357,8 @@ public final class RatisHost implements GroupHost, Closeable {
     }
 
     /** Accepts messages for an open group from now on. */
-    void accept(GroupId group) {
-        accepted.add(group);
+    void accept(RatisGroup replica) {
+        accepted.put(replica.group(), replica);
     }
 
     /** Closes the local replica. Its Raft log and votes stay on disk. */
@@ -347,7 +370,7 @@ public final class RatisHost implements GroupHost, Closeable {
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(
                 clientId, RatisIds.of(self), callIds.incrementAndGet(), RatisIds.of(group), false, false)));
         machines.remove(group);
-        withFiles.remove(group);
+        Optional.ofNullable(withFiles.remove(group)).ifPresent(FileLogFlushes::close);
         store(group).closed();
     }
 
@@ -386,6 +409,7 @@ public final class RatisHost implements GroupHost, Closeable {
         } finally {
             opening.writeLock().unlock();
         }
+        withFiles.values().forEach(FileLogFlushes::close);
         transport.stop();
         journal.close();
     }

@@ -6,6 +6,7 @@ import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.LogInstallation;
 import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RatisMachine;
+import io.holdfast.storage.log.DiskCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Reference;
@@ -28,6 +29,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog.EntryWithData;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.util.AutoCloseableLock;
@@ -302,7 +304,10 @@ final class JournalRaftLog extends RaftLogBase implements JournalLog {
 
     @Override
     public void persistMetadata(RaftStorageMetadata vote) throws IOException {
-        ratis.division().getRaftStorage().getMetadataFile().persist(vote);
+        RaftStorage storage = ratis.division().getRaftStorage();
+        DiskCalls.run(
+                storage.getStorageDir().getRoot().toPath(),
+                () -> storage.getMetadataFile().persist(vote));
     }
 
     @Override

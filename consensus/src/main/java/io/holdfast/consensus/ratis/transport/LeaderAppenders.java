@@ -109,9 +109,10 @@ final class LeaderAppenders {
      * idle for an election timeout.
      */
     private void lookForMajority(RaftGroupId group, Set<PipelinedAppender> ofGroup) {
+        long silenceMsMax = settings.silenceMsMax() + settings.graceMs().applyAsLong(group);
         PipelinedAppender silent = null;
         for (PipelinedAppender appender : ofGroup) {
-            if (!appender.hasAnsweredWithin(settings.silenceMsMax())) {
+            if (!appender.hasAnsweredWithin(silenceMsMax)) {
                 silent = appender;
             }
         }
@@ -120,7 +121,7 @@ final class LeaderAppenders {
         }
         Set<RaftPeerId> heard = new HashSet<>();
         ofGroup.stream()
-                .filter(appender -> appender.hasAnsweredWithin(settings.silenceMsMax()))
+                .filter(appender -> appender.hasAnsweredWithin(silenceMsMax))
                 .forEach(appender -> heard.add(appender.getFollowerId()));
         if (!Majority.has(silent.getServer(), heard::contains) && steppingDown.add(group)) {
             blocking.execute(() -> stepDown(group));

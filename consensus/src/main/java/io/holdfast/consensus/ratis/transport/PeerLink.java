@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -40,7 +41,7 @@ final class PeerLink {
     private final String address;
     private final String clusterId;
     private final Bootstrap bootstrap;
-    private final long timeoutNanos;
+    private final LongSupplier timeoutNanos;
     private final long silenceNanos;
     private final AtomicLong calls = new AtomicLong();
     private final Queue<Runnable> waiters = new ConcurrentLinkedQueue<>();
@@ -61,7 +62,7 @@ final class PeerLink {
             String clusterId,
             Bootstrap events,
             int bodyBytesMax,
-            long timeoutNanos,
+            LongSupplier timeoutNanos,
             long silenceNanos,
             @Nullable TransportTls tls) {
         this.address = address;
@@ -270,7 +271,7 @@ final class PeerLink {
                 return;
             }
             long now = System.nanoTime();
-            if (open.expire(now, timeoutNanos) && channel.isWritable()) {
+            if (open.expire(now, timeoutNanos.getAsLong()) && channel.isWritable()) {
                 answeredNanos = now;
             } else if (now - answeredNanos > silenceNanos) {
                 LOG.info("connects to {} again: it has answered nothing for a while", address);

@@ -32,10 +32,19 @@ final class PeerLinks {
     private final EventLoopGroup loops;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
+    private volatile long graceMs;
 
     PeerLinks(TransportSettings settings, EventLoopGroup loops) {
         this.settings = settings;
         this.loops = loops;
+    }
+
+    void setGraceMs(long millis) {
+        graceMs = millis;
+    }
+
+    private long timeoutMs() {
+        return settings.timeoutMs() + graceMs;
     }
 
     void learn(Collection<RaftPeer> peers) {
@@ -68,7 +77,7 @@ final class PeerLinks {
                         settings.clusterId(),
                         new Bootstrap().group(loops).channelFactory(() -> settings.announce(new NioSocketChannel())),
                         settings.messageBytesMax(),
-                        TimeUnit.MILLISECONDS.toNanos(settings.timeoutMs()),
+                        () -> TimeUnit.MILLISECONDS.toNanos(timeoutMs()),
                         SILENCE_NANOS,
                         settings.tls()));
     }
@@ -80,8 +89,7 @@ final class PeerLinks {
             if (!link.isReady()) {
                 awaitReady(link);
             }
-            return link.sendInTurn(kind, request, answers, settings.timeoutMs())
-                    .get(settings.timeoutMs(), TimeUnit.MILLISECONDS);
+            return link.sendInTurn(kind, request, answers, timeoutMs()).get(timeoutMs(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while calling " + RaftPeerId.valueOf(header.getReplyId()));

@@ -23,6 +23,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -121,6 +122,19 @@ public final class RaftTransport implements RaftServerRpc {
         return links;
     }
 
+    // ---- for slow disks
+
+    /** Lengthens the timeout of all requests. */
+    public void setGraceMs(long graceMs) {
+        links.setGraceMs(graceMs);
+    }
+
+    /** Whether a replica was asked for its vote so recently that the election may still wait for slow disks. A new one would cancel it. */
+    boolean awaitsElection(RaftServer.Division replica) {
+        return unflushed.hasVotedWithin(
+                replica, settings.graceMs().applyAsLong(replica.getMemberId().getGroupId()));
+    }
+
     // ---- for readers
 
     /**
@@ -153,9 +167,12 @@ public final class RaftTransport implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        RaftGroupId group = InboundCalls.groupOf(request.getServerRequest());
+        RaftServer.Division candidate = settings.servers().division(group);
+        if (!settings.candidates().test(group) || (request.getPreVote() && awaitsElection(candidate))) {
+            throw new IOException(candidate.getMemberId() + " may not stand for election now");
+        }
         if (!request.getPreVote()) { // the candidate has voted for itself
-            RaftServer.Division candidate =
-                    settings.servers().division(InboundCalls.groupOf(request.getServerRequest()));
             if (unflushed.isReplacing(candidate)) {
                 throw new IOException(candidate.getMemberId()
                         + " is not a candidate yet, because some of its entries are not on disk");

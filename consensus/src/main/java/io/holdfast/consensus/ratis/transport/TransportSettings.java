@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeatTickMs interval at which due heartbeats are sent
  * @param silenceMsMax a leader steps down if a majority has not answered for this long
  * @param openGroups the groups that accept requests from peers
+ * @param candidates the groups that may ask for votes
+ * @param graceMs for how much longer a group waits for votes and answers, because disks are slow
  * @param removedPeers the names of peers whose requests are refused
  * @param otherProtocols what accepts connections that begin with these eight bytes
  * @param onSocket gets the port before it is bound, and each connection to another node before it is made
@@ -33,6 +36,8 @@ public record TransportSettings(
         long heartbeatTickMs,
         long silenceMsMax,
         Predicate<RaftGroupId> openGroups,
+        Predicate<RaftGroupId> candidates,
+        ToLongFunction<RaftGroupId> graceMs,
         Predicate<String> removedPeers,
         Map<Long, Consumer<Channel>> otherProtocols,
         Consumer<Channel> onSocket,

@@ -36,6 +36,11 @@ public final class TransportType implements RpcType {
         return ((RaftTransport) division.getRaftServer().getServerRpc()).links().awaitMajority(division);
     }
 
+    /** See {@link RaftTransport#awaitsElection}. */
+    public static boolean awaitsElection(RaftServer.Division division) {
+        return ((RaftTransport) division.getRaftServer().getServerRpc()).awaitsElection(division);
+    }
+
     @Override
     public String name() {
         return TransportType.class.getName();

@@ -115,6 +115,10 @@ final class UnflushedAppends {
         }
     }
 
+    boolean hasVotedWithin(RaftServer.Division replica, long millis) {
+        return watch(replica).hasBegunWithin(millis);
+    }
+
     private static boolean replaces(RaftLog log, LogEntryProto first, LogEntryProto last) {
         TermIndex end = log.getLastEntryTermIndex();
         return end != null && end.getIndex() >= first.getIndex() && end.getTerm() < last.getTerm();

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.transport;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -12,9 +13,15 @@ final class VoteWatch {
 
     private final AtomicLong begun = new AtomicLong();
     private final AtomicLong ended = new AtomicLong();
+    private volatile long beganNanos;
 
     void begin() {
+        beganNanos = System.nanoTime();
         begun.incrementAndGet();
+    }
+
+    boolean hasBegunWithin(long millis) {
+        return begun.get() > 0 && System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     void end() {

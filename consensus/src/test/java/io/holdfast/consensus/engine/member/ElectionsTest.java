@@ -118,6 +118,39 @@ class ElectionsTest {
         assertThat(requests).hasSizeBetween(6, 12);
     }
 
+    @Test
+    void shouldVoteButNotLeadWhileItMayNot() {
+        member("n1").setMayLead(false, world.now);
+        assertThat(member("n1").role()).isEqualTo(Member.Role.FOLLOWER);
+
+        member("n1").stand(world.now);
+        world.now += 2 * world.timing.electionMax();
+        member("n1").tick(world.now);
+        assertThat(member("n1").role()).isEqualTo(Member.Role.FOLLOWER);
+
+        world.cutOff = "n3";
+        member("n2").stand(world.now);
+        world.settle();
+        assertThat(member("n1").leader()).isEqualTo("n2");
+    }
+
+    @Test
+    void shouldWaitForSlowVotesAsLongAsItsGraceLasts() {
+        long graceMs = 10 * world.timing.electionMax();
+        world.arrives = message -> !(message instanceof Message.Vote);
+        member("n2").setGraceMs(graceMs);
+        member("n2").stand(world.now);
+        world.settle();
+
+        world.now += graceMs;
+        member("n2").tick(world.now);
+        assertThat(member("n2").role()).isEqualTo(Member.Role.CANDIDATE);
+
+        member("n2").setGraceMs(0);
+        member("n2").tick(world.now);
+        assertThat(member("n2").role()).isEqualTo(Member.Role.TRIAL);
+    }
+
     private void waitForTrials() {
         world.now += 2 * world.timing.retry();
         assertThat(2 * world.timing.retry()).isLessThan(world.timing.electionMin());

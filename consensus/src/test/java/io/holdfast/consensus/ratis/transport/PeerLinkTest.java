@@ -93,7 +93,7 @@ class PeerLinkTest {
                 "cluster",
                 new Bootstrap().group(events).channel(NioSocketChannel.class),
                 1 << 20,
-                TimeUnit.MILLISECONDS.toNanos(ANSWER_MS),
+                () -> TimeUnit.MILLISECONDS.toNanos(ANSWER_MS),
                 silenceNanos,
                 null);
     }
