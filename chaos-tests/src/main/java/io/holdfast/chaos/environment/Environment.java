@@ -173,6 +173,11 @@ public interface Environment extends AutoCloseable {
     /** Makes each flush of a node take longer by this time. A shorter time also applies to the flushes that wait. */
     void slowSyncs(int node, Duration by) throws IOException;
 
+    /** Makes each change of a node's files wait: also writes, renames and deletions. They continue when the hang ends. */
+    default void hangDisk(int node, boolean hangs) throws IOException {
+        throw new UnsupportedOperationException(Ability.SYNCS.words());
+    }
+
     /** Makes each flush of a node fail until the node is started again. */
     void failSyncs(int node) throws IOException;
 

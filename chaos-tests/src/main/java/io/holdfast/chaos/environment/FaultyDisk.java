@@ -14,7 +14,7 @@ import java.util.Map;
  * unflushed writes for {@link LostWrites}.
  */
 final class FaultyDisk {
-    private static final int CONTROLS = 9;
+    private static final int CONTROLS = 10;
     private static final int CLOCK_NANOS = 0;
     private static final int SYNC_MICROS = 1;
     private static final int SYNC_ERRNO = 2;
@@ -23,6 +23,7 @@ final class FaultyDisk {
     private static final int UNREADABLE_FROM = 6;
     private static final int UNREADABLE_TO = 7;
     private static final int FAILED_READS = 8;
+    private static final int HANGS = 9;
     private static final int SECTOR_BYTES = 4096;
     private static final int EIO = 5;
     private static final String CONTROL_VARIABLE = "FAULTS_CONTROL";
@@ -70,6 +71,10 @@ final class FaultyDisk {
 
     void slowSyncs(long micros) throws IOException {
         set(SYNC_MICROS, micros);
+    }
+
+    void hang(boolean on) throws IOException {
+        set(HANGS, on ? 1 : 0);
     }
 
     void failSyncs(boolean on) throws IOException {

@@ -340,6 +340,11 @@ public final class ProcessEnvironment implements Environment {
     }
 
     @Override
+    public void hangDisk(int node, boolean hangs) throws IOException {
+        disk(node).hang(hangs);
+    }
+
+    @Override
     public void failSyncs(int node) throws IOException {
         long before = disk(node).failedSyncs();
         disk(node).failSyncs(true);

@@ -1,10 +1,9 @@
 package io.holdfast.chaos.scenario;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
-/** Scripts in which the disks of nodes damage files, are slow or full, or fail to flush. */
+/** Scripts in which the disks of nodes damage files, are full, or fail to flush. */
 final class DiskScripts {
     private DiskScripts() {}
 
@@ -32,16 +31,6 @@ final class DiskScripts {
             run.operator().run("node", "repair", run.operator().dataDirectory(node), "--yes");
             run.start(node);
             return true;
-        }
-    }
-
-    static void slowDisks(Run run) throws Exception {
-        while (run.goesOn()) {
-            int node = run.leader();
-            run.slowSyncs(node, Duration.ofMillis(1000));
-            run.calm(5, 8);
-            run.slowSyncs(node, Duration.ZERO);
-            run.awaitProgress(Scenarios.PROGRESS);
         }
     }
 

@@ -50,6 +50,7 @@ public final class Run {
     private final Set<Integer> toldToFail = new HashSet<>();
     private final Set<List<Integer>> cuts = new HashSet<>();
     private final Set<Integer> bent = new TreeSet<>();
+    private final Set<Integer> hung = new TreeSet<>();
     private final Set<Integer> filled = new TreeSet<>();
     private final Set<Integer> rewired = new TreeSet<>();
 
@@ -351,6 +352,22 @@ public final class Run {
         }
     }
 
+    /** Makes each change of a node's files wait, or continue. */
+    public void hangDisk(int node, boolean hangs) throws IOException {
+        environment.hangDisk(node, hangs);
+        if (hangs) {
+            hung.add(node);
+            log.begin(node, "hung disk", "hang-disk");
+        } else {
+            hung.remove(node);
+            log.end(node, "hung disk", "resume-disk");
+        }
+    }
+
+    SickDiskChecks sickDiskChecks() {
+        return new SickDiskChecks(environment, log);
+    }
+
     /** Makes each further flush fail. Waits until the node stops by itself, as it must. */
     public void failSyncs(int node) throws IOException {
         toldToFail.add(node);
@@ -511,6 +528,7 @@ public final class Run {
         rewired.forEach(node -> repairs.add(() -> rewire(node, Wire.GOOD)));
         bent.forEach(node -> repairs.add(() -> moveClock(node, Duration.ZERO)));
         bent.forEach(node -> repairs.add(() -> slowSyncs(node, Duration.ZERO)));
+        hung.forEach(node -> repairs.add(() -> hangDisk(node, false)));
         nodes().stream().filter(node -> !filled.contains(node)).forEach(node -> repairs.add(() -> startIfDown(node)));
         filled.forEach(node -> repairs.add(() -> freeDisk(node)));
         nodes().forEach(node -> repairs.add(() -> start(node)));

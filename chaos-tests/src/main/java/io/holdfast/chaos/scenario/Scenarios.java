@@ -318,7 +318,18 @@ public final class Scenarios {
                     "the clock of one node jumps by up to an hour, forward and back",
                     Scenarios::clocks,
                     CLOCK),
-            Scenario.of("slow-disk", "flushes of one node take a second longer", DiskScripts::slowDisks, SYNCS),
+            Scenario.of(
+                    "slow-disk",
+                    "flushes take a second longer: on one node, which must give up its leaderships, then on all, which"
+                            + " must keep theirs",
+                    SickDiskScripts::slowDisks,
+                    SYNCS),
+            Scenario.of(
+                    "hung-disk",
+                    "the flushes or all writes of a leader hang: writes must continue within 15 s, and the node must"
+                            + " say so and return",
+                    SickDiskScripts::hungDisks,
+                    SYNCS),
             Scenario.of(
                     "failed-flush",
                     "a flush fails: the node must stop and not try again",

@@ -4,12 +4,13 @@
  *
  *   FAULTS_DIR      directory below which files are watched, without links in its path
  *   FAULTS_JOURNAL  directory for the journal, on the same file system and not below the other
- *   FAULTS_CONTROL  file of 9 numbers of 8 bytes, which the harness changes while the process runs:
+ *   FAULTS_CONTROL  file of 10 numbers of 8 bytes, which the harness changes while the process runs:
  *                            0: nanoseconds to add to the time of day   1: microseconds that each sync takes longer
  *                            2: errno with which each sync fails         3: syncs that failed so far (written here)
  *                            4: bytes after which writes fail with ENOSPC, 0 for never (counted down here)
  *                            5: inode of a file that has unreadable bytes   6, 7: where they begin and end
  *                            8: reads that failed so far (written here)
+ *                            9: while it is not 0, each write, sync, creation, rename and deletion waits
  *
  * The journal says how to undo each write since the file was last synced, so that after a kill the harness can put the
  * files back to what a machine without power would have. Its position is the time in it: a sync makes durable what was
@@ -51,7 +52,7 @@
 #define REAL(name) ({ static __typeof__(&name) real; if (!real) real = (__typeof__(&name))dlsym(RTLD_NEXT, #name); real; })
 #define FDS 65536
 
-static int64_t still[9];
+static int64_t still[10];
 static volatile int64_t *control = still;
 static char dir[PATH_MAX], journal_dir[PATH_MAX];
 static size_t dir_length;
@@ -125,6 +126,10 @@ static void note_write(int fd, off_t offset, size_t n) {
   free(bytes);
 }
 
+static void hang(void) {
+  while (control[9]) usleep(20000);
+}
+
 static int full(size_t n) {
   if (!control[4]) return 0;
   int64_t left = control[4] - (int64_t)n;
@@ -136,6 +141,7 @@ static int full(size_t n) {
 #define WRITE(result, name, fd, offset, n, params, args) \
   result name params { \
     if (!watched(fd)) return REAL(name) args; \
+    hang(); \
     if (full(n)) return -1; \
     pthread_mutex_lock(&lock); \
     note_write(fd, offset, n); \
@@ -197,6 +203,7 @@ static void delay(void) {
 #define SYNC(name) \
   int name(int fd) { \
     if (!watched(fd)) return REAL(name)(fd); \
+    hang(); \
     delay(); \
     pthread_mutex_lock(&lock); \
     int64_t began = lseek(journal, 0, SEEK_END); \
@@ -220,6 +227,7 @@ int dup3(int a, int b, int f) { forget(b); return REAL(dup3)(a, b, f); }
   int name(head const char *path, int flags, ...) { \
     va_list more; va_start(more, flags); mode_t mode = flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE ? va_arg(more, mode_t) : 0; va_end(more); \
     if (journal < 0 || !below(path) || !(flags & (O_CREAT | O_TRUNC))) { int fd = REAL(name) call; forget(fd); return fd; } \
+    hang(); \
     pthread_mutex_lock(&lock); \
     int is_new = flags & O_CREAT && access(path, F_OK); \
     if (!is_new && flags & O_TRUNC) { \
@@ -253,6 +261,7 @@ static int64_t keep(const char *path) {
 #define RENAME(name, params, args) \
   int name params { \
     if (journal < 0 || !below(from)) return REAL(name) args; \
+    hang(); \
     pthread_mutex_lock(&lock); \
     int64_t kept = keep(to); \
     if (!access(from, F_OK)) note(4, kept != 0, kept, 0, from, strlen(from), to, strlen(to)); \
@@ -269,6 +278,7 @@ RENAME(renameat2, (int a, const char *from, int b, const char *to, unsigned flag
 #define UNLINK(name, params, args) \
   int name params { \
     if (journal < 0 || !below(path)) return REAL(name) args; \
+    hang(); \
     pthread_mutex_lock(&lock); \
     int64_t kept = keep(path); \
     if (kept) note(5, 0, kept, 0, path, strlen(path), 0, 0); \
