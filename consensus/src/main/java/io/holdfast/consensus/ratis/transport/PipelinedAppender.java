@@ -302,7 +302,8 @@ final class PipelinedAppender extends LogAppenderBase {
                 notifyInstall(firstAvailable);
             }
             heldBack = isHeldBack();
-            boolean dataMayGo = !installing && !heldBack && data.size() < (answering ? DATA_REQUESTS_MAX : 1);
+            boolean dataMayGo =
+                    !installing && !heldBack && !isProbing() && data.size() < (answering ? DATA_REQUESTS_MAX : 1);
             boolean heartbeat = getHeartbeatWaitTimeMs() <= 0;
             if (!dataMayGo && !heartbeat) {
                 return;
@@ -476,7 +477,15 @@ final class PipelinedAppender extends LogAppenderBase {
         }
         answering = false;
         errors++;
-        pause(errors < QUICK_RETRIES ? QUICK_RETRY_MS : RETRY_MS);
+        pause(isProbing() ? RETRY_MS : QUICK_RETRY_MS);
+        if (isProbing()) {
+            triggerHeartbeat();
+        }
+    }
+
+    /** A follower that keeps refusing, as one whose disk hangs does, gets only heartbeats. Each repeated entry would cost a read. */
+    private boolean isProbing() {
+        return errors >= QUICK_RETRIES;
     }
 
     private void startOver() {
