@@ -153,7 +153,7 @@ storage:
   segment-size: 128MiB
   # Number of threads that read records from disk for followers that are behind.
   payload-reader-threads: 4
-  # If less disk space is free, the node refuses writes (DISK_FULL). It still serves reads.
+  # If less disk space is free, the node stores no new records. A partition refuses them (DISK_FULL) unless a majority has room.
   disk-free-min: 256MiB
   # The node compares all its data with checksums once in this time. The cluster replaces damaged data with a copy from
   # another replica. 0s: only when you run holdfast scrub.

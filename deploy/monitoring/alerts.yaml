@@ -75,13 +75,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} will be full in less than four hours at the present rate"
-          description: "If less than storage.disk-free-min is free, the node refuses writes and still serves reads. Keep records for a shorter time with holdfast topic update --retain-for, or add nodes."
+          description: "If less than storage.disk-free-min is free, the node stores no new records. Keep records for a shorter time with holdfast topic update --retain-for, or add nodes."
       - alert: HoldfastDiskFull
-        expr: rate(holdfast_refusals_disk_full_total[5m]) > 0
+        expr: holdfast_disk_full > 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} refuses writes because its disk is full"
+          summary: "{{ $labels.instance }} stores no new records because its disk is nearly full"
       - alert: HoldfastOverloaded
         expr: rate(holdfast_refusals_overloaded_total[5m]) > 1
         for: 10m

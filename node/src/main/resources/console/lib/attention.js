@@ -92,7 +92,7 @@ function disks(history) {
       ...(used > DISK_USED_MAX ? [{
         isBad: false,
         text: `The disk of node ${node} is ${percent(used)} full: ${bytes(free)} are left.`,
-        advice: 'Free space, or shorten what topics keep. A node with a full disk refuses new records.',
+        advice: 'Free space, or shorten what topics keep. A node with a full disk stores no new records.',
         link: '#/topics',
       }] : []),
       ...(damaged > 0 ? [{

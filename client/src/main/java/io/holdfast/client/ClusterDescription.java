@@ -42,7 +42,7 @@ public record ClusterDescription(
      *
      * @param now time of its clock
      * @param diskBytes size of the disk with its data
-     * @param diskFull whether the node refuses new records because it has too little free space
+     * @param diskFull whether the node stores no new records because it has too little free space
      */
     public record AnsweringNode(
             int id, Instant now, Instant started, long diskBytes, long diskFreeBytes, boolean diskFull) {}

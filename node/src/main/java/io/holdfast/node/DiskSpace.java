@@ -48,7 +48,8 @@ final class DiskSpace implements DiskFacts {
         }
     }
 
-    private void look() {
+    /** Measures now. */
+    void look() {
         lookedAt = System.nanoTime();
         try {
             freeBytes = store.getUsableSpace();

@@ -1,5 +1,6 @@
 package io.holdfast.node;
 
+import io.holdfast.consensus.raft.DiskRoom;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.node.metadata.ClusterState;
@@ -11,12 +12,14 @@ import java.util.function.Consumer;
 final class GroupEvents implements GroupListener {
     private final ClusterState state;
     private final NodeThreads threads;
+    private final DiskRoom room;
     private final Consumer<String> onFatal;
     private final CompletableFuture<Hibernation> hibernation = new CompletableFuture<>();
 
-    GroupEvents(ClusterState state, NodeThreads threads, Consumer<String> onFatal) {
+    GroupEvents(ClusterState state, NodeThreads threads, DiskRoom room, Consumer<String> onFatal) {
         this.state = state;
         this.threads = threads;
+        this.room = room;
         this.onFatal = onFatal;
     }
 
@@ -53,6 +56,11 @@ final class GroupEvents implements GroupListener {
     @Override
     public void onDiskFailure(GroupId group, Throwable cause) {
         stop("a disk operation failed in " + group, cause);
+    }
+
+    @Override
+    public DiskRoom room() {
+        return room;
     }
 
     void onJournalFailure(Throwable cause) {

@@ -51,6 +51,7 @@ final class NodeGauges {
                 () -> state.disks().of(state.nodeId()).getDelayMs());
         registry.register(
                 "holdfast.disk.sick", (Gauge<Integer>) () -> state.disks().isSick(state.nodeId()) ? 1 : 0);
+        registry.register("holdfast.disk.full", (Gauge<Integer>) () -> disk.isNearlyFull() ? 1 : 0);
         registry.register("holdfast.connections", (Gauge<Integer>) clients::count);
         registerHealth(registry, state.health(), state.nodeId());
     }

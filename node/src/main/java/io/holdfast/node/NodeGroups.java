@@ -46,6 +46,7 @@ import io.holdfast.node.replica.KnownCommits;
 import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.replica.ReplicaSeals;
+import io.holdfast.node.replica.RoomRules;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
@@ -94,7 +95,9 @@ final class NodeGroups {
                 steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
         TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
         boolean hasChangedEngine = formation.formation().getHasChangedEngine();
-        events = new GroupEvents(state, threads, onFatal);
+        RoomRules room = new RoomRules(state, System::nanoTime);
+        steps.started("disk reporter", new DiskReporter(base, state, room));
+        events = new GroupEvents(state, threads, room, onFatal);
         raft = new RatisHost(
                 MetadataImage.peer(self),
                 state.clusterId(),

@@ -49,6 +49,7 @@ final class NodeThreads implements AutoCloseable {
     final ScheduledExecutorService reconciler = timer("reconciler");
     final ScheduledExecutorService health = timer("health");
     final ScheduledExecutorService memory = timer("memory");
+    final ScheduledExecutorService space = timer("disk-space");
 
     private static ExecutorService pool(String name, int threads) {
         return ThreadPools.upTo(threads, factory(name));
@@ -72,6 +73,7 @@ final class NodeThreads implements AutoCloseable {
 
     @Override
     public void close() {
+        space.shutdownNow();
         memory.shutdownNow();
         health.shutdownNow();
         reconciler.shutdownNow();

@@ -234,10 +234,10 @@ final class ClusterExamination {
         String what = "the disk of node " + node + " is " + Math.round(100 * used) + " % full";
         if (facts.diskFull()) {
             findings.problem(
-                    what + ", and the node refuses new records",
+                    what + ", and the node stores no new records",
                     "free space, add disk, or shorten what topics keep (holdfast topic update --retain-for, --retain-bytes)");
         } else if (used > DISK_USED_MAX) {
-            findings.warning(what, "free space before the disk is full, because the node then refuses new records");
+            findings.warning(what, "free space before the disk is full, because the node then stores no new records");
         }
     }
 

@@ -31,6 +31,8 @@ final class StoredLog implements MemberLog {
     /** The last entry whose payload is known to be trimmed or compacted. */
     private long goneTo;
 
+    private boolean waitsForRoom;
+
     StoredLog(GroupLog log, GroupMachine machine, LargeEntries large, HeldEntries.Loop loop) {
         this.log = log;
         this.machine = machine;
@@ -157,6 +159,14 @@ final class StoredLog implements MemberLog {
             }
         }
         return later;
+    }
+
+    /** After a refusal, no append passes until records do. An answer to a probe would make the leader send all missing entries again. */
+    @Override
+    public boolean hasRoomFor(List<Entry> entries) {
+        waitsForRoom = !machine.takesEntries(
+                () -> waitsForRoom || entries.stream().map(Entry::command).anyMatch(machine::hasRecords));
+        return !waitsForRoom;
     }
 
     @Override

@@ -66,6 +66,17 @@ final class CheckpointCopy implements Closeable {
         return request.build();
     }
 
+    /** The room that a part takes on disk. For the first part, the room that the files of the whole transfer take. */
+    long bytesNeeded(FetchCheckpointResponse part) {
+        if (!part.hasStart()) {
+            return part.getSerializedSize();
+        }
+        return SegmentFiles.of(folder, CheckpointRows.toLog(part.getStart().getPartition())).stream()
+                .mapToLong(one -> one.bytes()
+                        - copied.getOrDefault(String.valueOf(one.file().getFileName()), 0L))
+                .sum();
+    }
+
     void take(FetchCheckpointResponse part) throws IOException {
         switch (part.getPartCase()) {
             case START -> checkpoint = part.getStart().getPartition();

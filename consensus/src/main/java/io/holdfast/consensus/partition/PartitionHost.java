@@ -139,7 +139,8 @@ public final class PartitionHost {
                         new EntryEncoder(clockMs, System::nanoTime),
                         settings.entryBytesMax(),
                         MemoryShare.of(settings.partitionBytesInFlightMax()),
-                        nodeBudget),
+                        nodeBudget,
+                        listener.room()),
                 components,
                 reason -> listener.onDamage(group, reason));
     }

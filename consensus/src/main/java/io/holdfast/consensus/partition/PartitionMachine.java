@@ -6,6 +6,7 @@ import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.consensus.raft.CheckpointSource;
+import io.holdfast.consensus.raft.DiskRoom;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.EntryLog;
 import io.holdfast.consensus.raft.GroupId;
@@ -70,6 +71,7 @@ final class PartitionMachine extends GroupMachine {
     private final PayloadReaders payloadReaders;
     private final CheckpointRows rows;
     private final CheckpointSource source;
+    private final DiskRoom room;
     private final CheckpointTransfers transfers = new CheckpointTransfers(System::nanoTime);
     private final LogEnds ends;
     private final NewRecords newRecords;
@@ -103,6 +105,7 @@ final class PartitionMachine extends GroupMachine {
         this.payloadReaders = payloadReaders;
         this.rows = new CheckpointRows(tables, group);
         this.source = source;
+        this.room = listener.room();
     }
 
     /** The open log. Fails if there is none. */
@@ -202,6 +205,20 @@ final class PartitionMachine extends GroupMachine {
     @Override
     protected void stopWaitingForPeers() {
         transfers.stopWaiting();
+    }
+
+    @Override
+    public boolean takesEntries(BooleanSupplier haveRecords) {
+        return room.takesEntries(groupId(), haveRecords);
+    }
+
+    @Override
+    public boolean hasRecords(ByteBuffer command) {
+        try {
+            return CommandBytes.parse(command).getAppend().getBatchesCount() > 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     // ---- payloads
@@ -432,12 +449,18 @@ final class PartitionMachine extends GroupMachine {
                 whileOpen(() -> rows.deleteAllBut(generation));
                 source.fetch(leaderNode, copy.begin(minIndex), part -> {
                     try {
+                        if (!room.takesCopy(groupId(), copy.bytesNeeded(part))) {
+                            throw new IOException("the disk of this node has no room for the copy");
+                        }
                         whileOpen(() -> copy.take(part));
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
                 });
             } while (copy.end());
+        } catch (IOException e) {
+            whileOpen(paths::emptyCopyFolder); // the next copy would, but until then the files take room
+            throw e;
         }
         return copy;
     }

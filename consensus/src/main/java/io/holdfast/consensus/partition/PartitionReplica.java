@@ -145,6 +145,12 @@ public final class PartitionReplica implements Replica {
         return lifecycle.isCopying();
     }
 
+    /** Whether this replica follows a leader, but takes no records for lack of room. Readers should use the leader. */
+    public boolean lacksRoom() {
+        PartitionMachine machine = openMachine();
+        return machine != null && !machine.takesEntries(() -> true) && !group().isLeader() && group().leaderNode() != 0;
+    }
+
     /** The last entry that the replica has applied; null if it is closed, or if its checkpoint includes that entry. */
     public @Nullable EntryId appliedAfterCheckpoint() {
         PartitionMachine open = lifecycle.machine();

@@ -10,6 +10,7 @@ import io.holdfast.consensus.proposal.BatchReplies;
 import io.holdfast.consensus.proposal.EntryBatcher;
 import io.holdfast.consensus.proposal.EntryEncoder;
 import io.holdfast.consensus.proposal.EntryPacing;
+import io.holdfast.consensus.raft.DiskRoom;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.NewEntry;
@@ -21,6 +22,8 @@ import io.holdfast.internal.v1.TransactionEnd;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +33,13 @@ import org.jspecify.annotations.Nullable;
  * leader. Any thread; every failure is a {@link Refusal}.
  */
 public final class ReplicaWrites {
+    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
     private final PartitionReplica replica;
     private final PartitionReplica.Activator activator;
     private final LongFunction<@Nullable TopicRow> topics;
     private final EntryEncoder encoder;
+    private final DiskRoom room;
     private final EntryBatcher entries;
     private final AppendLimits limits = new AppendLimits();
     private final UseRhythm rhythm = new UseRhythm(System.nanoTime());
@@ -50,7 +56,8 @@ public final class ReplicaWrites {
             EntryEncoder encoder,
             int entryBytesMax,
             MemoryShare partitionBudget,
-            MemoryShare nodeBudget) {}
+            MemoryShare nodeBudget,
+            DiskRoom room) {}
 
     /** @param topics finds a topic in the metadata of the node, by its id */
     ReplicaWrites(
@@ -62,12 +69,9 @@ public final class ReplicaWrites {
         this.replica = replica;
         this.activator = activator;
         this.encoder = resources.encoder;
+        this.room = resources.room;
         this.entries = new EntryBatcher(
-                entry -> {
-                    replica.use();
-                    rhythm.used(System.nanoTime());
-                    return awaitsSecondCopy() ? refusedAlone() : propose(entry);
-                },
+                this::proposeBatched,
                 resources.pacing,
                 resources.entryBytesMax,
                 resources.partitionBudget,
@@ -75,23 +79,41 @@ public final class ReplicaWrites {
                 resources.encoder);
     }
 
-    /** Only an operator may accept that acknowledged writes are on one disk. */
-    private boolean awaitsSecondCopy() {
+    private CompletableFuture<PartitionReply> proposeBatched(NewEntry entry) {
+        try {
+            room.checkCommands();
+            checkHasSecondCopy();
+        } catch (Refusal refusal) {
+            // A component may answer a failure with its next command.
+            CompletableFuture<PartitionReply> refused = new CompletableFuture<>();
+            AFTER_PAUSE.execute(() -> refused.completeExceptionally(refusal));
+            return refused;
+        }
+        replica.use();
+        rhythm.used(System.nanoTime());
+        return propose(entry);
+    }
+
+    /** After a recovery that the cluster has begun. Only an operator may accept that acknowledged writes are on one disk. */
+    private void checkHasSecondCopy() {
         GroupId id = replica.group().group();
         TopicRow topic = topics.apply(id.topicId());
-        return topic != null
+        if (topic != null
                 && topic.getReplicas() > 1
                 && id.partition() < topic.getAssignmentsCount()
                 && Recoveries.isLossless(topic.getAssignments(id.partition()))
-                && replica.group().members().size() == 1;
-    }
-
-    private CompletableFuture<PartitionReply> refusedAlone() {
-        return CompletableFuture.failedFuture(replica.refusal(new GroupFailure(
-                GroupFailure.Reason.UNAVAILABLE, false, "its only intact replica is being copied to another node")));
+                && replica.group().members().size() == 1) {
+            throw replica.refusal(new GroupFailure(
+                    GroupFailure.Reason.UNAVAILABLE, false, "its only intact replica is being copied to another node"));
+        }
     }
 
     // ---- appends
+
+    /** @throws Refusal if the disks have no room for new records */
+    public void checkDisks() {
+        room.checkRecords(replica.group().group());
+    }
 
     /** Limits the appends. */
     public AppendLimits limits() {
@@ -141,6 +163,7 @@ public final class ReplicaWrites {
 
     private void checkRoom(List<BatchAppend> parts) {
         try {
+            checkDisks();
             limits.checkRoom();
             if (parts.get(0).terms().isRelayedNow()) {
                 replica.relay().checkRoom();

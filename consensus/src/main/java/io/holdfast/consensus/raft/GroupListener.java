@@ -17,4 +17,9 @@ public interface GroupListener {
      * A disk operation of the local replica failed. The process must stop, because after a failed flush the content of the disk is unknown.
      */
     default void onDiskFailure(GroupId group, Throwable cause) {}
+
+    /** What the local replicas ask before they write. */
+    default DiskRoom room() {
+        return DiskRoom.AMPLE;
+    }
 }

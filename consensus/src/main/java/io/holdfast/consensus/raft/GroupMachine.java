@@ -6,9 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public abstract class GroupMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
     private static final EntryId NOTHING = new EntryId(0, -1);
+    private static final long COPY_RETRY_SECONDS = 3;
 
     private final GroupId groupId;
     private final GroupListener listener;
@@ -137,6 +140,16 @@ public abstract class GroupMachine {
     /** Whether the leader should tell this replica of each commit at once, and not with its next message. Does not block. */
     public boolean awaitsCommits() {
         return true;
+    }
+
+    /** Whether the disk has room for entries of the leader; see {@link DiskRoom#takesEntries}. Does not block. */
+    public boolean takesEntries(BooleanSupplier haveRecords) {
+        return true;
+    }
+
+    /** Whether a command adds records. */
+    public boolean hasRecords(ByteBuffer command) {
+        return false;
     }
 
     // ---- payloads, for state machines that have them
@@ -432,7 +445,9 @@ public abstract class GroupMachine {
                         copies.decrementAndGet();
                     }
                 },
-                installer);
+                listener.room().hasRefusedCopy(groupId) // the leader asks again at once
+                        ? CompletableFuture.delayedExecutor(COPY_RETRY_SECONDS, TimeUnit.SECONDS, installer)
+                        : installer);
     }
 
     private @Nullable EntryId copy(int leaderNode, EntryId firstInLog) throws IOException {

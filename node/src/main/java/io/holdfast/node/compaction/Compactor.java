@@ -17,6 +17,8 @@ import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
+import io.holdfast.node.metadata.NodeDisk;
+import io.holdfast.node.replica.RoomRules;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.log.LogSlice;
 import java.io.IOException;
@@ -162,18 +164,24 @@ public final class Compactor implements AutoCloseable {
 
     /** Rewrites at most one group of segments, so that a busy partition cannot keep the others waiting. Returns whether it did. */
     private boolean rewrite(PartitionReplica replica) throws IOException {
-        if (!replica.compaction().hasWaste()) {
+        if (!replica.compaction().hasWaste() || !hasRoom()) {
             return false;
         }
         long before = WallClock.millis() - config.compactionLag().toMillis();
         long freed = replica.compaction().rewrite(before, () -> {
             rate.acquire(PIECE_BYTES);
-            return closed;
+            return closed || !hasRoom();
         });
         if (freed >= 0) {
             freedBytes.mark(freed);
         }
         return freed >= 0;
+    }
+
+    /** A rewrite frees space in the end, so it also runs on a disk that is nearly full. */
+    private boolean hasRoom() {
+        NodeDisk disk = state.space().of(state.nodeId());
+        return disk == null || disk.freeBytes() >= RoomRules.recordsFloor(disk.freeBytesMin());
     }
 
     /** Lets the current work finish, because an interrupt would close the file that is being read. */

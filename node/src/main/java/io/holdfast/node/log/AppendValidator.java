@@ -67,7 +67,7 @@ public final class AppendValidator {
         return closing;
     }
 
-    /** Whether this node refuses new records. */
+    /** Whether the disk of this node is nearly full. */
     public boolean isDiskFull() {
         return diskFull.getAsBoolean();
     }
@@ -192,7 +192,7 @@ public final class AppendValidator {
         }
     }
 
-    /** The local replica. Fails if it does not lead, the disk is nearly full, or the topic is read-only. */
+    /** The local replica. Fails if it does not lead, the disks have no room, or the topic is read-only. */
     PartitionReplica leader(GroupId group) {
         PartitionReplica replica = leaderWithSpace(group);
         Mirrors.checkPromoted(state.image().topic(group.topicId()));
@@ -209,12 +209,7 @@ public final class AppendValidator {
 
     PartitionReplica leaderWithSpace(GroupId group) {
         PartitionReplica replica = leaderReplica(group);
-        if (diskFull.getAsBoolean()) {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_DISK_FULL,
-                    "free space on node " + state.nodeId() + ", or delete records or topics: its disk is nearly full",
-                    Duration.ofSeconds(1));
-        }
+        replica.writes().checkDisks();
         return replica;
     }
 

@@ -50,8 +50,7 @@ public final class IntactReplicas {
             Function<Channel, ListenableFuture<T>> remote) {
         PartitionReplica replica = node.state().replica(group);
         return replica != null
-                        && replica.damage() == null
-                        && !node.state().disks().standsAsideHere(group)
+                        && node.state().servesReads(replica)
                         && (acceptsAny || node.state().health().substituteFor(group) == 0)
                         && !context.acceptsAnyReplica()
                 ? node.forwarder().retry(context, group, local)

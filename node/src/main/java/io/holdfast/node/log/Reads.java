@@ -80,7 +80,7 @@ public final class Reads {
     /** The local replica of a partition. Fails with a hint to another node if there is none. */
     PartitionReplica replica(GroupId group) {
         PartitionReplica replica = state.replica(group);
-        if (replica == null || replica.damage() != null || state.disks().standsAsideHere(group)) {
+        if (replica == null || !state.servesReads(replica)) {
             state.checkNotDeleted(group);
             int leader = state.leader(group);
             boolean elsewhere = leader != 0 && leader != state.nodeId();

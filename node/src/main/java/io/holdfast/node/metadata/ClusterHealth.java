@@ -72,6 +72,7 @@ public final class ClusterHealth {
                                 id,
                                 answer.getNode().getIncarnation(),
                                 answer.hasHealth() ? answer.getHealth() : NOTHING_FOUND);
+                        state.space().answered(id, answer);
                     }
                     if (answers) {
                         silent.remove(id);

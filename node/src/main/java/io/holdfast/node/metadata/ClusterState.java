@@ -55,6 +55,7 @@ public final class ClusterState {
     private final NodeProcesses processes;
     private final ClusterHealth health = new ClusterHealth(this);
     private final ClusterDisks disks = new ClusterDisks(this, this::changed);
+    private final ClusterSpace space = new ClusterSpace();
     private final MetadataLeases leases = new MetadataLeases(System::nanoTime);
     private final Map<Integer, Map<String, String>> gatewayAddresses = new ConcurrentHashMap<>();
 
@@ -230,6 +231,15 @@ public final class ClusterState {
 
     public ClusterDisks disks() {
         return disks;
+    }
+
+    public ClusterSpace space() {
+        return space;
+    }
+
+    /** If not, readers go to another node: the replica is damaged, or its disk is sick or full. */
+    public boolean servesReads(PartitionReplica replica) {
+        return replica.damage() == null && !disks.standsAsideHere(replica.group().group()) && !replica.lacksRoom();
     }
 
     public DamagedReplicas damaged() {

@@ -19,8 +19,12 @@ final class CheckpointSchedule {
 
     private static final int SHARES_MAX = 128;
 
-    private final long intervalMs;
+    /** Only a checkpoint deletes the files of trimmed records, so a node that is nearly full takes them more often. */
+    static final long FULL_INTERVAL_MS = 3_000;
+
+    private final long usualIntervalMs;
     private final Map<GroupId, Last> lasts = new HashMap<>();
+    private long intervalMs;
     private long roundAtMs;
     private long left;
     private int changing;
@@ -29,11 +33,12 @@ final class CheckpointSchedule {
     private record Last(long atMs, long bytesWritten) {}
 
     CheckpointSchedule(long intervalMs) {
-        this.intervalMs = intervalMs;
+        this.usualIntervalMs = intervalMs;
     }
 
     /** Begins a round. Its share is twice what became due on average since the last one, so that no replica waits for ever. */
-    void beginRound(long nowMs) {
+    void beginRound(long nowMs, boolean isDiskFull) {
+        intervalMs = isDiskFull ? Math.min(usualIntervalMs, FULL_INTERVAL_MS) : usualIntervalMs;
         left = Math.max(PER_ROUND_MIN, 2 * lasts.size() * (nowMs - roundAtMs) / Math.max(1, intervalMs));
         roundAtMs = nowMs;
         changedShare = CHANGED_BYTES_MAX / Math.max(1, Math.min(changing, SHARES_MAX));

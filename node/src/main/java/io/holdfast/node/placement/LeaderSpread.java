@@ -10,19 +10,21 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.placement.Successors.Fitness;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
  * Transfers leaderships to the preferred leader, the first replica of each partition whose disk is not sick, so that the load is
- * distributed. Few transfers at a
- * time, only to a member that is ready, intact and caught up, and only after the leader has been stable for some seconds.
+ * distributed. Few transfers at a time, only to a member that is ready, intact and caught up, and only after the leader has been stable for
+ * some seconds. A node whose disk is nearly full does not wait, and takes any such member.
  */
 final class LeaderSpread {
     private static final long QUIET_NANOS = 3_000_000_000L;
     private static final Duration PATIENCE = Duration.ofMillis(500);
-    private static final int TRANSFERS_WITH_SHARED_LOG = 32;
+    private static final int TRANSFERS_MAX = 32;
 
     private final int self;
     private final Map<GroupId, Long> leadingSince = new HashMap<>();
@@ -41,7 +43,8 @@ final class LeaderSpread {
             return;
         }
         Map<GroupId, PartitionReplica> replicas = state.replicas();
-        int transfersMax = hasSharedLog.getAsBoolean() ? TRANSFERS_WITH_SHARED_LOG : 1;
+        boolean isFull = state.space().isNearlyFull(self);
+        int transfersMax = isFull || hasSharedLog.getAsBoolean() ? TRANSFERS_MAX : 1;
         int begun = 0;
         long now = System.nanoTime();
         leadingSince.keySet().retainAll(replicas.keySet());
@@ -55,15 +58,16 @@ final class LeaderSpread {
         for (Map.Entry<GroupId, Long> leading : leadingSince.entrySet()) {
             PartitionReplica replica = replicas.get(leading.getKey());
             TopicRow topic = image.topic(leading.getKey().topicId());
-            if (replica == null || topic == null || now - leading.getValue() < QUIET_NANOS) {
+            if (replica == null || topic == null || (!isFull && now - leading.getValue() < QUIET_NANOS)) {
                 continue;
             }
-            int preferred = topic.getAssignments(leading.getKey().partition()).getReplicaNodesList().stream()
+            Optional<Integer> next = topic.getAssignments(leading.getKey().partition()).getReplicaNodesList().stream()
                     .filter(node -> !state.disks().standsAside(node, leading.getKey()))
-                    .findFirst()
-                    .orElse(self);
-            if (preferred != self && Successors.fitness(state, replica.group(), preferred) == Fitness.READY) {
-                transfer(replica.group(), preferred);
+                    .limit(isFull ? Long.MAX_VALUE : 1)
+                    .filter(node -> node != self && Successors.fitness(state, replica.group(), node) == Fitness.READY)
+                    .findFirst();
+            if (next.isPresent()) {
+                transfer(replica.group(), next.get());
                 if (++begun == transfersMax) {
                     return;
                 }

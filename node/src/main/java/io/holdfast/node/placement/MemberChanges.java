@@ -208,7 +208,7 @@ final class MemberChanges {
 
     /** The fittest of the candidates that is another member, intact and caught up. */
     private @Nullable Peer heir(ReplicatedGroup group, List<Peer> candidates) {
-        return Iterables.getFirst(Successors.among(state, group, candidates, Fitness.NOT_READY), null);
+        return Iterables.getFirst(Successors.among(state, group, candidates, Fitness.FULL), null);
     }
 
     private void carryOut(ReplicatedGroup group, String what, Supplier<CompletableFuture<Void>> step) {

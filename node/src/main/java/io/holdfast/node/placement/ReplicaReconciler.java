@@ -284,7 +284,7 @@ public final class ReplicaReconciler implements Closeable {
         // Hibernated replicas rarely change by themselves, so not every round checks them.
         boolean everyone = isNews(image, upkept) || upkeeps++ % HIBERNATED_TICKS == 0;
         upkept = image;
-        checkpoints.beginRound(nowMs());
+        checkpoints.beginRound(nowMs(), state.space().isNearlyFull(state.nodeId()));
         state.replicas().forEach((group, replica) -> {
             if ((!replica.isOpen() && !everyone) || deletions.isPending(replica)) {
                 return;

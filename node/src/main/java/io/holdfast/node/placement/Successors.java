@@ -16,6 +16,8 @@ public final class Successors {
         READY,
         /** It could win the election, but would accept no writes until its node has started and applied the log. */
         NOT_READY,
+        /** Its disk is nearly full, so it would accept no records. */
+        FULL,
         DAMAGED,
         /** It lacks entries, or would refuse to lead because of its disk. */
         BEHIND
@@ -44,6 +46,9 @@ public final class Successors {
         }
         if (state.damaged().nodes(group.group()).contains(node)) {
             return Fitness.DAMAGED;
+        }
+        if (state.space().isNearlyFull(node)) {
+            return Fitness.FULL;
         }
         return state.health().isReady(node) ? Fitness.READY : Fitness.NOT_READY;
     }

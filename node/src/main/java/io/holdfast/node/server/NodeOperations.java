@@ -43,6 +43,7 @@ import io.holdfast.internal.v1.SubmitMetadataResponse;
 import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
+import io.holdfast.node.metadata.NodeDisk;
 import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.placement.HandOvers;
@@ -148,6 +149,10 @@ public final class NodeOperations {
         if (request.getWantsHealth()) {
             response.setHealth(
                     known == null ? ClusterHealth.NOT_EXAMINED : known.health().report(self.getNodeId()));
+            NodeDisk disk = known == null ? null : known.space().of(self.getNodeId());
+            if (disk != null) {
+                response.setSpace(disk.toReport());
+            }
         }
         if (cluster != null && replica != null) {
             response.setFormation(cluster).setMetadataLeaderNode(replica.leaderNode());

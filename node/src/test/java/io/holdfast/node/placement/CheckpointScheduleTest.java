@@ -53,9 +53,20 @@ class CheckpointScheduleTest {
                 .isTrue();
     }
 
+    @Test
+    void shouldTakeCheckpointsSoonerOnAFullDisk() {
+        round(1, 0);
+        long nowMs = CheckpointSchedule.FULL_INTERVAL_MS + 1;
+        assertThat(round(1, nowMs)).isEmpty();
+
+        schedule.beginRound(nowMs, true);
+
+        assertThat(schedule.takesTurn(GroupId.ofPartition(1, 0), 0, nowMs)).isTrue();
+    }
+
     /** Returns the partitions that take a checkpoint. */
     private List<Integer> round(int partitions, long nowMs) {
-        schedule.beginRound(nowMs);
+        schedule.beginRound(nowMs, false);
         List<Integer> due = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
             if (schedule.takesTurn(GroupId.ofPartition(1, partition), 0, nowMs)) {

@@ -11,10 +11,12 @@ import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.NodeDisk;
 import io.holdfast.node.placement.Successors.Fitness;
 import io.holdfast.node.replica.MetadataLog;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +72,14 @@ class SuccessorsTest {
             assertThat(successors(Fitness.READY)).containsExactly(3);
             assertThat(successors(Fitness.NOT_READY)).containsExactly(3, 2);
         }
+    }
+
+    @Test
+    void shouldTakeAFullNodeOnlyIfNoOtherCanLead() {
+        state.space().reported(2, new NodeDisk(100, 1, 2, Map.of(), Set.of()));
+
+        assertThat(successors(Fitness.NOT_READY)).containsExactly(3);
+        assertThat(successors(Fitness.FULL)).containsExactly(3, 2);
     }
 
     @Test

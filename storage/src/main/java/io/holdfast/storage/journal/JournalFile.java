@@ -1,6 +1,7 @@
 package io.holdfast.storage.journal;
 
 import io.holdfast.storage.log.DiskCalls;
+import io.holdfast.storage.log.PatientWrite;
 import io.holdfast.storage.log.ReadErrors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -166,7 +167,8 @@ final class JournalFile implements Closeable {
     void write(ByteBuffer bytes, long position) throws IOException {
         long at = position;
         while (bytes.hasRemaining()) {
-            at += channel.write(bytes, at);
+            long next = at;
+            at += PatientWrite.of(() -> channel.write(bytes, next));
         }
         size = Math.max(size, at);
     }

@@ -103,7 +103,8 @@ final class SpareFiles {
         preparedFor = current.number();
         Path path = folder.resolve(current.number() + "-zeros" + SUFFIX);
         work.add(() -> {
-            if (ready.isEmpty() && fill(path)) {
+            boolean hasRoom = work.freeBytes() > settings.filesMax() * settings.fileBytes();
+            if (ready.isEmpty() && hasRoom && fill(path)) {
                 ready.add(new Spare(path, Long.MAX_VALUE));
             } else {
                 Files.deleteIfExists(path);

@@ -77,9 +77,8 @@ final class GrowingFile implements Closeable {
 
     /** Writes the tail and the parts with one system call. */
     private void writeAfterTail(ByteBuffer[] parts, long bytes) throws IOException {
-        ByteBuffer[] all = parts;
+        ByteBuffer[] all = tail == null ? parts : new ByteBuffer[1 + parts.length];
         if (tail != null) {
-            all = new ByteBuffer[1 + parts.length];
             all[0] = tail.bytes.duplicate().flip();
             System.arraycopy(parts, 0, all, 1, parts.length);
         }
@@ -90,7 +89,7 @@ final class GrowingFile implements Closeable {
         long end = size + bytes;
         long left = end - written;
         while (left > 0) {
-            left -= channel.write(all);
+            left -= PatientWrite.of(() -> channel.write(all));
         }
         isChannelAtEnd = true;
         written = end;
@@ -170,7 +169,8 @@ final class GrowingFile implements Closeable {
     static void writeFully(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
         long at = position;
         while (bytes.hasRemaining()) {
-            at += channel.write(bytes, at);
+            long next = at;
+            at += PatientWrite.of(() -> channel.write(bytes, next));
         }
     }
 

@@ -123,10 +123,7 @@ final class RemovedOffsets implements Closeable {
             out.putInt(FrameHeader.crc(out.slice(at, CRC_AT)));
         }
         out.flip();
-        long position = count * BYTES;
-        while (out.hasRemaining()) {
-            position += channel.write(out, position);
-        }
+        GrowingFile.writeFully(channel, out, count * BYTES);
         count += ranges.size();
     }
 

@@ -31,6 +31,11 @@ public interface MemberLog {
     /** The changes of members among the entries after this index, by index. */
     SortedMap<Long, Members> membersAfter(long index);
 
+    /** Whether the disk has room for an append of a leader with these entries. */
+    default boolean hasRoomFor(List<Entry> entries) {
+        return true;
+    }
+
     /** Whether the log takes no entries of a leader until the member has a newer checkpoint. */
     default boolean isFull(long commit) {
         return false;

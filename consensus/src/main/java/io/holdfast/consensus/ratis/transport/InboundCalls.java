@@ -153,6 +153,7 @@ final class InboundCalls extends FrameReader {
                     && !running.unapplied().admits(request)) {
                 throw new IOException(self + " must first apply the entries that it has");
             }
+            FullFollower.check(running.machine(), request);
             whenDone(
                     call,
                     unflushed

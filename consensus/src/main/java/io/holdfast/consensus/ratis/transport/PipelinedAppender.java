@@ -73,7 +73,7 @@ final class PipelinedAppender extends LogAppenderBase {
     private volatile boolean stopped;
     /** Whether the follower has answered since the last error, so that several requests may be in flight. Set by steps. */
     private volatile boolean answering;
-    /** Whether entries wait until another member has them. Set by steps. */
+    /** Whether entries wait until another member has them, or the follower has room. Set by steps. */
     private volatile boolean heldBack;
     /** Used only by the timer thread. */
     private Timestamp lookedAt = Timestamp.currentTime();
@@ -84,6 +84,7 @@ final class PipelinedAppender extends LogAppenderBase {
     private int errors;
     private boolean pausing;
     private final NewMembersFirst newMembersFirst = new NewMembersFirst();
+    private final FullFollower fullFollower = new FullFollower();
     private final MissingEntries missing = new MissingEntries(this);
     private final AppendRequests requests = new AppendRequests(this);
     private boolean awaitingLink;
@@ -301,7 +302,7 @@ final class PipelinedAppender extends LogAppenderBase {
             if (firstAvailable != null) {
                 notifyInstall(firstAvailable);
             }
-            heldBack = isHeldBack();
+            heldBack = isHeldBack() || fullFollower.holdsBack(getFollower().getMatchIndex(), !data.isEmpty());
             boolean dataMayGo =
                     !installing && !heldBack && !isProbing() && data.size() < (answering ? DATA_REQUESTS_MAX : 1);
             boolean heartbeat = getHeartbeatWaitTimeMs() <= 0;
@@ -457,6 +458,7 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private void lost(long call, Sent sent, Throwable failure) {
         LOG.debug("{}: request {} failed: {}", this, call, failure.getMessage());
+        fullFollower.failed(failure, getFollower().getMatchIndex());
         if (sent.generation == generation) {
             failed();
         } else {

@@ -272,6 +272,6 @@ public final class HomeReads {
     private @Nullable PartitionReplica replica(TopicPartition partition) {
         PartitionReplica replica =
                 node.state().replica(GroupId.ofPartition(partition.getTopicId(), partition.getPartition()));
-        return replica == null || replica.damage() != null ? null : replica;
+        return replica == null || !node.state().servesReads(replica) ? null : replica;
     }
 }
