@@ -96,11 +96,11 @@ function setState(node, state, done) {
     title,
     command: () => holdfast(['node', verb, node]),
     plan: async () => {
-      const { moves, stuck } = await send(true);
+      const { moves, stuck, waitingForRoom } = await send(true);
       return html`<p>${effect}</p>
         <p>${moves.length === 0 ? 'No replica has to move now.' : html`<strong>${counted(moves.length, 'partition')}</strong> will move.`}</p>
         ${stuck.length > 0 ? html`<p class="notice warn">${counted(stuck.length, 'partition')} cannot move, because no other node can take them,
-          such as ${stuck[0].topic}/${stuck[0].partition}. Start another node first.</p>` : nothing}
+          such as ${stuck[0].topic}/${stuck[0].partition}. Start another node first${waitingForRoom.length > 0 ? ', or free disk space on the others' : ''}.</p>` : nothing}
         ${moves.length > 0 ? table('Moves', [
     { head: 'Partition', cell: (move) => `${move.partition.topic}/${move.partition.partition}` },
     { head: 'From nodes', cell: (move) => move.fromNodes.join(', ') },

@@ -142,6 +142,10 @@ final class NodeCommand extends CommandGroup {
             Output.error(stuck.size() + " partitions have to stay on node " + node
                     + ", because no other node can take them, such as " + stuck.get(0)
                     + ": start more nodes, and the cluster moves them");
+            if (!plan.waitingForRoom().isEmpty()) {
+                Output.error(plan.waitingForRoom().size() + " of them wait for room, such as "
+                        + plan.waitingForRoom().get(0) + ": they also move when other nodes have more free space");
+            }
             return Main.EXIT_FAILED;
         }
         if (!options.plan && !options.noWait) {

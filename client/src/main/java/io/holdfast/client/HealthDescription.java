@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param drainingGroups the oldest 100
  * @param deletedHomes the oldest 100
  * @param diskTroubles the disks that hang or are slow, by node id. Such a node stays ready if no others could do better
+ * @param waitingForRoom the partitions that need a copy for which no node has room
  */
 public record HealthDescription(
         int unavailable,
@@ -25,8 +26,9 @@ public record HealthDescription(
         Map<Integer, String> notReady,
         List<DrainingGroup> drainingGroups,
         List<DeletedHome> deletedHomes,
-        Map<Integer, String> diskTroubles) {
-    /** Without troubles of disks. */
+        Map<Integer, String> diskTroubles,
+        List<TopicPartition> waitingForRoom) {
+    /** Without troubles of disks, and without partitions that wait for room. */
     public HealthDescription(
             int unavailable,
             int underReplicated,
@@ -35,7 +37,7 @@ public record HealthDescription(
             Map<Integer, String> notReady,
             List<DrainingGroup> drainingGroups,
             List<DeletedHome> deletedHomes) {
-        this(unavailable, underReplicated, metadata, impaired, notReady, drainingGroups, deletedHomes, Map.of());
+        this(unavailable, underReplicated, metadata, impaired, notReady, drainingGroups, deletedHomes, Map.of(), List.of());
     }
 
     /** Without deleted homes. */

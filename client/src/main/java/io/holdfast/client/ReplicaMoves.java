@@ -6,8 +6,14 @@ import java.util.List;
  * The replicas that move when a node changes its state.
  *
  * @param stuck partitions that have to stay on the node, because no other node can take them
+ * @param waitingForRoom those of them that would move if another node had room on its disk
  */
-public record ReplicaMoves(List<Move> moves, List<TopicPartition> stuck) {
+public record ReplicaMoves(List<Move> moves, List<TopicPartition> stuck, List<TopicPartition> waitingForRoom) {
+
+    /** Without partitions that wait for room. */
+    public ReplicaMoves(List<Move> moves, List<TopicPartition> stuck) {
+        this(moves, stuck, List.of());
+    }
 
     /**
      * One partition.

@@ -57,6 +57,15 @@ final class HealthExamination {
         partitions(Condition.MAJORITY_DOWN, "have no majority, and accept no records");
         partitions(Condition.RECOVERING, "have no majority in sync, and accept no records");
         partitions(Condition.UNDER_REPLICATED, "have too few working replicas");
+        if (!health.waitingForRoom().isEmpty()) {
+            findings.problem(
+                    health.waitingForRoom().size()
+                            + " partitions wait for room, because no node has enough for a copy: "
+                            + names(health.waitingForRoom().stream()
+                                    .map(TopicPartition::toString)
+                                    .toList()),
+                    "free space, shorten what topics keep, or add a node");
+        }
         if (metadata.isAvailable()) {
             health.notReady().forEach((node, why) -> {
                 if (!health.diskTroubles().containsKey(node)) {

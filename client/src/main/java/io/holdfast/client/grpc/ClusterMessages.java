@@ -133,7 +133,10 @@ public final class ClusterMessages {
                         .map(home -> new HealthDescription.DeletedHome(
                                 home.getName(), home.getTopic(), CommonMessages.fromProto(home.getDeleted())))
                         .toList(),
-                Collections.unmodifiableMap(diskTroubles));
+                Collections.unmodifiableMap(diskTroubles),
+                cluster.getWaitingForRoomList().stream()
+                        .map(CommonMessages::fromProto)
+                        .toList());
     }
 
     private static Replication fromProto(ReplicationStatus status) {
@@ -171,7 +174,10 @@ public final class ClusterMessages {
                                 move.getToNodesList(),
                                 move.getReason()))
                         .toList(),
-                response.getStuckList().stream().map(CommonMessages::fromProto).toList());
+                response.getStuckList().stream().map(CommonMessages::fromProto).toList(),
+                response.getWaitingForRoomList().stream()
+                        .map(CommonMessages::fromProto)
+                        .toList());
     }
 
     public static FeatureLevels featureLevels(RaiseFeatureLevelResponse response) {

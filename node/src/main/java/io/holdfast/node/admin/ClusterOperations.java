@@ -107,7 +107,7 @@ public final class ClusterOperations {
                         "choose a node of the cluster: it has no node " + Integer.toUnsignedString(node));
             }
             NodePlans.checkMajorities(image, node, wanted, state, metadata.voters());
-            SetNodeStateResponse plan = NodePlans.plan(image, node, wanted, state::isDown).toBuilder()
+            SetNodeStateResponse plan = NodePlans.plan(image, node, wanted, state).toBuilder()
                     .setHeader(headers.header())
                     .build();
             if (request.getPlanOnly()) {

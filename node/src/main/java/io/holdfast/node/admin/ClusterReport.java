@@ -104,6 +104,9 @@ final class ClusterReport {
             impaired.keySet().removeIf(partition -> !only.isEmpty() && !only.contains(partition.getTopic()));
             impaired.forEach(
                     (partition, health) -> response.addImpaired(toApi(health).setPartition(partition)));
+            if (only.isEmpty()) {
+                response.addAllWaitingForRoom(NodePlans.waitingForRoom(state));
+            }
             image.draining().all().stream()
                     .sorted(Comparator.comparingLong(DrainingGroupRow::getDeletedMs))
                     .limit(DRAINING_MAX)

@@ -97,17 +97,13 @@ public final class MirrorTopics {
                 ? TopicPlan.planOwn(
                         image,
                         node.metadata().voters(),
-                        node.state()::isDownOrSick,
+                        node.state(),
                         request.getTopic(),
                         config.getPartitions(),
                         request.getReplicas(),
                         limits.partitionsPerTopicMax())
                 : TopicPlan.forMirror(
-                        image,
-                        node.state()::isDownOrSick,
-                        present,
-                        config.getPartitions(),
-                        limits.partitionsPerTopicMax());
+                        image, node.state(), present, config.getPartitions(), limits.partitionsPerTopicMax());
         int added = placed.getAssignmentsCount() - (present == null ? 0 : present.getAssignmentsCount());
         if (added > 0) {
             node.memory()

@@ -8,8 +8,10 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataVoters;
 import io.holdfast.node.metadata.MissingMajority;
+import io.holdfast.node.metadata.NodeDisk;
 import io.holdfast.node.placement.ClusterPlans;
 import io.holdfast.node.placement.PlannedChange;
+import io.holdfast.node.placement.PlannedNode;
 import io.holdfast.node.placement.PlannedPartition;
 import io.holdfast.node.placement.Planner;
 import io.holdfast.v1.ErrorReason;
@@ -18,16 +20,17 @@ import io.holdfast.v1.ReplicaMove;
 import io.holdfast.v1.SetNodeStateResponse;
 import io.holdfast.v1.TopicPartition;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
+import java.util.Set;
 
 /** Computes what would move if the state of a node changed. */
 final class NodePlans {
     private NodePlans() {}
 
     /** All moves until no further change is needed, and the replicas that could not leave the node although they should. */
-    static SetNodeStateResponse plan(MetadataImage now, int node, NodeState wanted, IntPredicate isDown) {
+    static SetNodeStateResponse plan(MetadataImage now, int node, NodeState wanted, ClusterState state) {
         MetadataImage image = now.withNodeState(node, wanted);
         List<PlannedPartition> partitions = ClusterPlans.partitions(image);
         Map<TopicPartition, List<Integer>> after = new LinkedHashMap<>();
@@ -35,7 +38,9 @@ final class NodePlans {
             after.put(name(image, partition.topicId(), partition.partition()), partition.nodes());
         }
         SetNodeStateResponse.Builder plan = SetNodeStateResponse.newBuilder();
-        for (PlannedChange change : Planner.all(ClusterPlans.nodes(image, isDown, id -> ""), partitions)) {
+        List<PlannedNode> nodes = ClusterPlans.nodes(image, state::isDown, id -> "");
+        Map<Integer, NodeDisk> disks = state.space().all();
+        for (PlannedChange change : Planner.all(nodes, partitions, disks)) {
             TopicPartition name = name(image, change.topicId(), change.partition());
             after.put(name, change.to());
             plan.addMoves(ReplicaMove.newBuilder()
@@ -50,8 +55,31 @@ final class NodePlans {
                     plan.addStuck(partition);
                 }
             });
+            Set<TopicPartition> stuck = Set.copyOf(plan.getStuckList());
+            names(image, Planner.waitingForRoom(nodes, partitions, disks)).stream()
+                    .filter(stuck::contains)
+                    .forEach(plan::addWaitingForRoom);
         }
         return plan.build();
+    }
+
+    /** The partitions that need a copy for which no node has room. The replicas of a node that is down count as missing. */
+    static List<TopicPartition> waitingForRoom(ClusterState state) {
+        MetadataImage image = state.image();
+        Map<Integer, NodeDisk> disks = state.space().all();
+        List<PlannedNode> nodes = ClusterPlans.nodes(image, state::isDown, id -> state.isDown(id) ? "it is down" : "");
+        Set<GroupId> waiting =
+                new LinkedHashSet<>(Planner.waitingForRoom(nodes, ClusterPlans.partitions(image), disks));
+        disks.forEach((node, disk) -> disk.refusedCopies().stream()
+                .filter(group -> image.needs(group, node))
+                .forEach(waiting::add));
+        return names(image, waiting);
+    }
+
+    private static List<TopicPartition> names(MetadataImage image, Set<GroupId> groups) {
+        return groups.stream()
+                .map(group -> name(image, group.topicId(), group.partition()))
+                .toList();
     }
 
     /** @throws Refusal if a node cannot be drained or removed until an operator has brought back other nodes */

@@ -112,7 +112,7 @@ public final class TopicOperations {
         CreateTopicCommand equal = TopicPlan.plan(
                         image,
                         metadata.voters(),
-                        state::isDownOrSick,
+                        state,
                         request.getName(),
                         request.getConfig().getPartitions(),
                         request.getConfig().getReplicas(),

@@ -77,11 +77,7 @@ final class TopicUpdates {
                             TopicConfig wanted = wanted(topic, request);
                             if (wanted.getPartitions() != topic.getAssignmentsCount()) {
                                 TopicPlan.grow(
-                                        image,
-                                        state::isDownOrSick,
-                                        topic,
-                                        wanted.getPartitions(),
-                                        limits.partitionsPerTopicMax());
+                                        image, state, topic, wanted.getPartitions(), limits.partitionsPerTopicMax());
                             }
                             return TopicOperations.toApi(topic).toBuilder()
                                     .setConfig(wanted)
@@ -150,8 +146,8 @@ final class TopicUpdates {
             return CompletableFuture.completedFuture(topic);
         }
         MetadataCommand command = MetadataCommand.newBuilder()
-                .setAddPartitions(TopicPlan.grow(
-                        image, state::isDownOrSick, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
+                .setAddPartitions(
+                        TopicPlan.grow(image, state, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
                 .build();
         memory.grow(
                 StateKind.METADATA,

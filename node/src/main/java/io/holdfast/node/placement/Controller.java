@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the cluster: decides which nodes vote in the metadata group, which nodes have which replicas, and when a node can be removed.
  * It is active only on the node that leads the metadata group. Its decisions are metadata commands, so another node can continue at any
- * time. Only the times since when nodes do not answer are in memory; a new leader measures them again. One thread.
+ * time. Only the times since when nodes do not answer, and the replicas that nodes have given away, are in memory; a new leader begins
+ * without them. One thread.
  */
 public final class Controller {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
@@ -51,6 +52,7 @@ public final class Controller {
     private final LongSupplier nanoClock;
     private final Map<Integer, Long> downSince = new HashMap<>();
     private final Map<GroupId, Long> damagedSince = new HashMap<>();
+    private final GivenAway givenAway = new GivenAway();
     private long plannedAt;
     /** The last situation in which no change was necessary. */
     private @Nullable Situation settled;
@@ -147,17 +149,31 @@ public final class Controller {
     }
 
     /** Everything that a plan depends on if no replica is damaged or behind. */
-    private record Situation(long version, Set<Integer> down, Set<Integer> givenUp) {}
+    private record Situation(
+            long version,
+            Set<Integer> down,
+            Set<Integer> givenUp,
+            Map<Integer, Room> rooms,
+            Set<KnownDisks.Replica> givenAway) {}
 
-    private Situation situation(MetadataImage image) {
+    /** The report of a disk, without the changes that are too small to matter. */
+    private record Room(long permille, Set<GroupId> refusedCopies) {}
+
+    private Situation situation(MetadataImage image, KnownDisks disks) {
+        Map<Integer, Room> rooms = new HashMap<>();
+        disks.reports()
+                .forEach((node, disk) ->
+                        rooms.put(node, new Room(Math.round(1000 * disk.fill(0)), disk.refusedCopies())));
         Set<Integer> givenUp = new HashSet<>(downSince.keySet());
         givenUp.removeIf(node -> gaveUp(node).isEmpty());
-        return new Situation(image.version(), Set.copyOf(downSince.keySet()), givenUp);
+        return new Situation(image.version(), Set.copyOf(downSince.keySet()), givenUp, rooms, disks.givenAway());
     }
 
     private boolean change(MetadataImage image) {
+        List<PlannedNode> nodes = ClusterPlans.nodes(image, downSince::containsKey, this::gaveUp);
+        KnownDisks disks = new KnownDisks(state.space().all(), givenAway.current(nodes, nanoClock.getAsLong()));
         // A plan for thousands of partitions takes a while, and usually nothing needs to change.
-        @Nullable Situation now = state.damaged().isEmpty() ? situation(image) : null;
+        @Nullable Situation now = state.damaged().isEmpty() ? situation(image, disks) : null;
         if (now != null && now.equals(settled)) {
             damagedSince.clear();
             return false;
@@ -168,8 +184,7 @@ public final class Controller {
                 .count();
         List<PlannedPartition> partitions =
                 ClusterPlans.partitions(image, this::damagedForLong, state.damaged()::stoppedNodes, this::behind);
-        List<PlannedChange> changes = Planner.next(
-                ClusterPlans.nodes(image, downSince::containsKey, this::gaveUp), partitions, takers * MOVING_PER_NODE);
+        List<PlannedChange> changes = Planner.next(nodes, partitions, disks, takers * MOVING_PER_NODE);
         if (changes.isEmpty()) {
             settled =
                     partitions.stream().allMatch(partition -> partition.behind().isEmpty()) ? now : null;
@@ -178,6 +193,7 @@ public final class Controller {
         ChangeReplicasCommand.Builder command =
                 ChangeReplicasCommand.newBuilder().setKeepsFounders(image.supports(FeatureLevel.THIRD));
         for (PlannedChange change : changes) {
+            givenAway.add(change, nanoClock.getAsLong());
             command.addChanges(ReplicaChange.newBuilder()
                     .setTopicId(change.topicId())
                     .setPartition(change.partition())

@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.node.metadata.NodeDisk;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,12 +22,18 @@ final class PlannedCluster {
     private final Map<Integer, Integer> load = new HashMap<>();
     private final Map<Integer, List<Integer>> partitionsOf = new HashMap<>();
     private final Map<Integer, PlannedChange> changes = new LinkedHashMap<>();
+    private final PlannedDisks disks;
+    private final Set<KnownDisks.Replica> givenAway;
     private int movesLeft;
 
     /** @param movingMax most partitions that may move at a time, including those already moving */
-    PlannedCluster(Collection<PlannedNode> nodes, List<PlannedPartition> partitions, int movingMax) {
+    PlannedCluster(Collection<PlannedNode> nodes, List<PlannedPartition> partitions, KnownDisks known, int movingMax) {
         nodes.forEach(node -> this.nodes.put(node.id(), node));
         this.partitions = new ArrayList<>(partitions);
+        Map<Integer, NodeDisk> current = new HashMap<>(known.reports());
+        current.keySet().removeIf(node -> !leads(node)); // the last report of a silent node can be very old
+        this.disks = new PlannedDisks(current, partitions);
+        this.givenAway = known.givenAway();
         movesLeft = movingMax;
         for (int p = 0; p < partitions.size(); p++) {
             PlannedPartition partition = partitions.get(p);
@@ -42,15 +49,21 @@ final class PlannedCluster {
 
     /** Changes the nodes of a partition. Replaces an earlier change of it. */
     void change(int p, List<Integer> after, String reason) {
+        giveAway(p, after, 0, reason);
+    }
+
+    /** Like {@link #change}. See {@link PlannedChange#giver}. */
+    void giveAway(int p, List<Integer> after, int giver, String reason) {
         PlannedPartition partition = partitions.get(p);
         List<Integer> before = partition.nodes();
         if (before.equals(after)) {
             return;
         }
-        PlannedChange change =
-                new PlannedChange(partition.topicId(), partition.partition(), before, List.copyOf(after), reason);
+        PlannedChange change = new PlannedChange(
+                partition.topicId(), partition.partition(), before, List.copyOf(after), reason, giver);
         if (change.moves()) {
             movesLeft -= partition.moving() ? 0 : 1;
+            disks.move(partition, after);
             before.forEach(node -> load.merge(node, -1, Integer::sum));
             after.forEach(node -> load.merge(node, 1, Integer::sum));
         }
@@ -145,6 +158,21 @@ final class PlannedCluster {
     /** Number of replicas on a node, including this plan's changes. */
     int load(int node) {
         return load.getOrDefault(node, 0);
+    }
+
+    PlannedDisks disks() {
+        return disks;
+    }
+
+    boolean hasGivenAway(PlannedPartition partition, int node) {
+        return givenAway.contains(new KnownDisks.Replica(partition.group(), node));
+    }
+
+    boolean keepsRacks(List<Integer> now, int giver, int taker) {
+        List<Integer> after = new ArrayList<>(now);
+        after.remove((Integer) giver);
+        after.add(taker);
+        return racks(after).size() >= racks(now).size();
     }
 
     String rack(int node) {

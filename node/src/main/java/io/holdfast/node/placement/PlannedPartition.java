@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.raft.GroupId;
 import java.util.List;
 import java.util.Set;
 
@@ -22,6 +23,10 @@ public record PlannedPartition(
         Set<Integer> damaged,
         Set<Integer> stopped,
         Set<Integer> behind) {
+    GroupId group() {
+        return GroupId.ofPartition(topicId, partition);
+    }
+
     PlannedPartition on(List<Integer> others) {
         return new PlannedPartition(topicId, partition, others, replicas, moving, damaged, stopped, behind);
     }

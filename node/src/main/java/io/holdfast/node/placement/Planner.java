@@ -1,10 +1,14 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.metadata.NodeDisk;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,14 +20,19 @@ import org.jspecify.annotations.Nullable;
  * nothing if no change is needed.
  *
  * <p>It applies these rules in order. Replicas on leaving nodes move to other nodes. Damaged replicas are deleted and created again, one by one.
- * Partitions with too few replicas get more, and those with too many lose some. Replicas that share a rack are distributed over racks. Nodes
- * with many replicas pass some to nodes with few, until the numbers differ by at most one. When nothing moves any more, leaders are
- * balanced. No step moves more than necessary. Nodes that accept no replicas or do not answer stay unchanged.
+ * Partitions with too few replicas get more, and those with too many lose some. Full disks give replicas away ({@link DiskRelief}).
+ * Replicas that share a rack are distributed over racks. Nodes with many replicas pass some to nodes with few, until the numbers differ by at
+ * most one. When nothing moves any more, leaders are balanced. No step moves more than necessary. Nodes that accept no replicas or do not
+ * answer stay unchanged.
+ *
+ * <p>No move makes a disk nearly full. Moves for racks or for balance also stop at a lower {@link DiskLevel}, unless the giver is as full.
  *
  * <p>A partition loses the replicas that do not work first. It moves for racks or for balance only while all its replicas work.
  */
 public final class Planner {
     private final PlannedCluster cluster;
+    /** The partitions for which only a lack of room has left no node. */
+    private final Set<GroupId> withoutRoom = new LinkedHashSet<>();
 
     private Planner(PlannedCluster cluster) {
         this.cluster = cluster;
@@ -35,13 +44,12 @@ public final class Planner {
      * @param movingMax most partitions that may move at a time, including those already moving; changes of leadership do not count
      */
     public static List<PlannedChange> next(
-            Collection<PlannedNode> nodes, List<PlannedPartition> partitions, int movingMax) {
-        PlannedCluster cluster = new PlannedCluster(nodes, partitions, movingMax);
+            Collection<PlannedNode> nodes, List<PlannedPartition> partitions, KnownDisks disks, int movingMax) {
+        PlannedCluster cluster = new PlannedCluster(nodes, partitions, disks, movingMax);
         Planner planner = new Planner(cluster);
-        planner.leave();
-        planner.repair();
-        planner.complete();
+        planner.heal();
         planner.shrink();
+        new DiskRelief(cluster).plan();
         planner.spreadOverRacks();
         planner.level();
         boolean moving = partitions.stream().anyMatch(PlannedPartition::moving)
@@ -53,7 +61,10 @@ public final class Planner {
     }
 
     /** All changes until nothing is left to do: one for each partition whose nodes or preferred leader change. */
-    public static List<PlannedChange> all(Collection<PlannedNode> nodes, List<PlannedPartition> partitions) {
+    public static List<PlannedChange> all(
+            Collection<PlannedNode> nodes, List<PlannedPartition> partitions, Map<Integer, NodeDisk> reports) {
+        Set<KnownDisks.Replica> givenAway = new HashSet<>();
+        KnownDisks disks = new KnownDisks(reports, givenAway);
         List<PlannedPartition> now = new ArrayList<>(partitions);
         Map<Integer, String> reasons = new LinkedHashMap<>();
         Map<List<Long>, Integer> index = new HashMap<>();
@@ -62,27 +73,43 @@ public final class Planner {
             index.put(List.of(partition.topicId(), (long) partition.partition()), p);
             now.set(p, partition.settled());
         }
-        List<PlannedChange> next = next(nodes, now, Integer.MAX_VALUE);
+        List<PlannedChange> next = next(nodes, now, disks, Integer.MAX_VALUE);
         while (!next.isEmpty()) {
             for (PlannedChange change : next) {
                 int p = index.getOrDefault(List.of(change.topicId(), (long) change.partition()), 0);
                 now.set(p, now.get(p).on(change.to()));
                 reasons.putIfAbsent(p, change.reason());
+                change.givenAway().ifPresent(givenAway::add);
             }
-            next = next(nodes, now, Integer.MAX_VALUE);
+            next = next(nodes, now, disks, Integer.MAX_VALUE);
         }
         List<PlannedChange> all = new ArrayList<>();
         reasons.forEach((p, reason) -> {
             PlannedPartition before = partitions.get(p);
             List<Integer> after = now.get(p).nodes();
             if (!before.nodes().equals(after)) {
-                all.add(new PlannedChange(before.topicId(), before.partition(), before.nodes(), after, reason));
+                all.add(new PlannedChange(before.topicId(), before.partition(), before.nodes(), after, reason, 0));
             }
         });
         return all;
     }
 
+    /** The partitions that need a replica on another node, and would get it if a node had room. */
+    public static Set<GroupId> waitingForRoom(
+            Collection<PlannedNode> nodes, List<PlannedPartition> partitions, Map<Integer, NodeDisk> reports) {
+        Planner planner = new Planner(
+                new PlannedCluster(nodes, partitions, new KnownDisks(reports, Set.of()), Integer.MAX_VALUE));
+        planner.heal();
+        return planner.withoutRoom;
+    }
+
     // ---- necessary changes
+
+    private void heal() {
+        leave();
+        repair();
+        complete();
+    }
 
     private void leave() {
         for (int p = 0; p < cluster.partitions(); p++) {
@@ -196,16 +223,23 @@ public final class Planner {
         }
     }
 
-    /** The best node for a new replica; null if there is none. Prefers a rack without a replica, then few replicas. */
+    /** The best node for a new replica; null if there is none. Prefers a rack without a replica, then room, then few replicas. */
     private @Nullable Integer taker(List<Integer> beside, PlannedPartition partition) {
         Set<String> racks = cluster.racks(beside);
-        return cluster.nodes().stream()
+        Map<PlannedNode, DiskLevel> levels = new HashMap<>();
+        cluster.nodes().stream()
                 .filter(node -> node.takes()
                         && node.stays()
                         && !partition.nodes().contains(node.id())
                         && !partition.damaged().contains(node.id())
                         && !beside.contains(node.id()))
+                .forEach(node -> levels.put(node, cluster.disks().with(partition, node.id())));
+        if (levels.values().removeIf(DiskLevel.FULL::equals) && levels.isEmpty()) {
+            withoutRoom.add(partition.group());
+        }
+        return levels.keySet().stream()
                 .min(Comparator.comparing((PlannedNode node) -> racks.contains(node.rack()))
+                        .thenComparing(node -> levels.getOrDefault(node, DiskLevel.FULL))
                         .thenComparing(node -> cluster.load(node.id()))
                         .thenComparing(PlannedNode::id))
                 .map(PlannedNode::id)
@@ -226,9 +260,12 @@ public final class Planner {
                 List<Integer> rest = new ArrayList<>(now);
                 int gone = rest.remove(i);
                 Integer taker = taker(rest, cluster.partition(p));
-                if (taker != null && cluster.takes(gone) && isBetterSpread(rest, gone, taker)) {
+                if (taker != null
+                        && cluster.takes(gone)
+                        && isBetterSpread(rest, gone, taker)
+                        && hasRoom(cluster.partition(p), gone, taker, DiskLevel.MIDDLE)) {
                     rest.add(i, taker);
-                    cluster.change(p, rest, "two of its replicas are in the same rack");
+                    cluster.giveAway(p, rest, gone, "two of its replicas are in the same rack");
                     break;
                 }
             }
@@ -278,7 +315,10 @@ public final class Planner {
             List<Integer> now = cluster.partition(p).nodes();
             boolean cannot =
                     now.contains(taker) || cluster.partition(p).damaged().contains(taker);
-            if (!cluster.mayImprove(p) || cannot || !keepsRacks(now, giver, taker)) {
+            if (!cluster.mayImprove(p)
+                    || cannot
+                    || !cluster.keepsRacks(now, giver, taker)
+                    || !hasRoom(cluster.partition(p), giver, taker, DiskLevel.LOW)) {
                 continue;
             }
             best = best == null ? p : best;
@@ -293,15 +333,13 @@ public final class Planner {
         List<Integer> after = new ArrayList<>(cluster.partition(best).nodes());
         after.remove((Integer) giver);
         after.add(taker);
-        cluster.change(best, after, "node " + taker + " has fewer replicas than node " + giver);
+        cluster.giveAway(best, after, giver, "node " + taker + " has fewer replicas than node " + giver);
         return true;
     }
 
-    private boolean keepsRacks(List<Integer> now, int giver, int taker) {
-        List<Integer> after = new ArrayList<>(now);
-        after.remove((Integer) giver);
-        after.add(taker);
-        return cluster.racks(after).size() >= cluster.racks(now).size();
+    /** Whether the disks allow a move that is not necessary. */
+    private boolean hasRoom(PlannedPartition partition, int giver, int taker, DiskLevel highest) {
+        return !cluster.hasGivenAway(partition, taker) && cluster.disks().mayPass(partition, giver, taker, highest);
     }
 
     private void evenLeaders() {

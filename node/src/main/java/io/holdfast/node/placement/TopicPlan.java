@@ -12,6 +12,7 @@ import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.PartitionKeys;
@@ -43,7 +44,7 @@ public final class TopicPlan {
      * @param image the current metadata; nodes that it does not contain get no replicas
      * @param nodesMeant intended number of nodes in the cluster. Nodes that have not joined yet count for the default number of replicas,
      *     so that a topic created early does not permanently have a single copy
-     * @param isDown whether a node does not answer
+     * @param state says which nodes answer, and how full their disks are
      * @param partitions 0 for the default
      * @param replicas 0 for the default
      * @throws Refusal if the topic is not possible
@@ -51,7 +52,7 @@ public final class TopicPlan {
     public static CreateTopicCommand plan(
             MetadataImage image,
             int nodesMeant,
-            IntPredicate isDown,
+            ClusterState state,
             String name,
             int partitions,
             int replicas,
@@ -59,14 +60,14 @@ public final class TopicPlan {
         if (name.equals(SchemaTopic.NAME) && image.topic(name) == null) {
             throw Refusal.invalid(SchemaTopic.RESERVED);
         }
-        return planOwn(image, nodesMeant, isDown, name, partitions, replicas, partitionsMax);
+        return planOwn(image, nodesMeant, state, name, partitions, replicas, partitionsMax);
     }
 
     /** Like {@link #plan}, for a topic of the nodes or a copy. It can have a name that clients cannot choose. */
     public static CreateTopicCommand planOwn(
             MetadataImage image,
             int nodesMeant,
-            IntPredicate isDown,
+            ClusterState state,
             String name,
             int partitions,
             int replicas,
@@ -90,7 +91,7 @@ public final class TopicPlan {
         return withEpoch(image, name)
                 .setName(name)
                 .setReplicas(copies)
-                .addAllAssignments(place(image, isDown, count, copies))
+                .addAllAssignments(place(image, state, count, copies))
                 .build();
     }
 
@@ -168,7 +169,7 @@ public final class TopicPlan {
      * @throws Refusal if that is not possible
      */
     public static AddPartitionsCommand grow(
-            MetadataImage image, IntPredicate isDown, TopicRow topic, int partitions, int partitionsMax) {
+            MetadataImage image, ClusterState state, TopicRow topic, int partitions, int partitionsMax) {
         int now = topic.getAssignmentsCount();
         if (partitions < now) {
             throw Refusal.invalid("keep the partitions of topic '" + topic.getName() + "' or add some: it has " + now
@@ -185,7 +186,7 @@ public final class TopicPlan {
         }
         try {
             List<PartitionAssignment> pieces = TopicSplits.plan(topic, partitions - now);
-            List<PartitionAssignment> placed = place(image, isDown, pieces.size(), topic.getReplicas());
+            List<PartitionAssignment> placed = place(image, state, pieces.size(), topic.getReplicas());
             AddPartitionsCommand.Builder command =
                     AddPartitionsCommand.newBuilder().setTopic(topic.getName()).setExpectedPartitions(now);
             for (int i = 0; i < pieces.size(); i++) {
@@ -199,7 +200,7 @@ public final class TopicPlan {
 
     /** All partitions of a mirror whose source has this many. Only the new ones have replicas. */
     public static CreateTopicCommand forMirror(
-            MetadataImage image, IntPredicate isDown, TopicRow topic, int partitions, int partitionsMax) {
+            MetadataImage image, ClusterState state, TopicRow topic, int partitions, int partitionsMax) {
         int now = topic.getAssignmentsCount();
         if (partitions < now) {
             throw Refusal.invalid("delete topic '" + topic.getName() + "': it has more partitions than its source");
@@ -211,17 +212,17 @@ public final class TopicPlan {
                 .setName(topic.getName())
                 .addAllAssignments(Collections.nCopies(now, PartitionAssignment.getDefaultInstance()))
                 .addAllAssignments(
-                        partitions == now ? List.of() : place(image, isDown, partitions - now, topic.getReplicas()))
+                        partitions == now ? List.of() : place(image, state, partitions - now, topic.getReplicas()))
                 .build();
     }
 
     /** If too few nodes take replicas, the partitions start with fewer. The {@link Planner} adds the others as soon as it can. */
     private static List<PartitionAssignment> place(
-            MetadataImage image, IntPredicate isDown, int partitions, int replicas) {
+            MetadataImage image, ClusterState state, int partitions, int replicas) {
         List<PartitionAssignment> existing = new ArrayList<>();
         image.topics().values().forEach(topic -> existing.addAll(topic.getAssignmentsList()));
-        List<NodeRow> takers = takers(image, isDown, replicas);
-        return Placement.place(takers, existing, partitions, Math.min(replicas, takers.size()));
+        List<NodeRow> takers = takers(image, state::isDownOrSick, replicas);
+        return Placement.place(takers, state.space().all(), existing, partitions, Math.min(replicas, takers.size()));
     }
 
     /**

@@ -70,8 +70,7 @@ final class DeadLetterWriter {
     }
 
     private CreateTopicCommand.Builder plan(MetadataImage image, String name, int replicas) {
-        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDownOrSick, name, 1, replicas, 1)
-                .toBuilder();
+        return TopicPlan.plan(image, node.metadata().voters(), node.state(), name, 1, replicas, 1).toBuilder();
     }
 
     /** The temporary queues of a namespace share one topic, because most of their names are used only once. */

@@ -44,8 +44,7 @@ public final class SystemShards {
                 ? CompletableFuture.completedFuture(of(row, name))
                 : metadata.getOrCreateTopic(
                                 topic,
-                                image -> TopicPlan.plan(
-                                        image, metadata.voters(), state::isDownOrSick, topic, SHARDS, 0, SHARDS),
+                                image -> TopicPlan.plan(image, metadata.voters(), state, topic, SHARDS, 0, SHARDS),
                                 context.left())
                         .thenApply(created -> of(created, name));
     }

@@ -95,7 +95,8 @@ class ControllerSimulationTest {
                 addNode(id);
             }
             int replicas = random.nextInt(4) == 0 ? 1 : 3;
-            List<PartitionAssignment> placed = Placement.place(now().nodes().values(), List.of(), partitions, replicas);
+            List<PartitionAssignment> placed =
+                    Placement.place(now().nodes().values(), Map.of(), List.of(), partitions, replicas);
             commit(MetadataCommand.newBuilder()
                     .setCreateTopic(CreateTopicCommand.newBuilder()
                             .setName("t")
@@ -207,6 +208,7 @@ class ControllerSimulationTest {
                     ClusterPlans.nodes(
                             image, id -> !machine(id).up, id -> machine(id).givenUp ? "it does not answer" : ""),
                     ClusterPlans.partitions(image),
+                    new KnownDisks(Map.of(), Set.of()),
                     8);
             ChangeReplicasCommand.Builder command = ChangeReplicasCommand.newBuilder();
             changes.forEach(change -> command.addChanges(ReplicaChange.newBuilder()

@@ -24,7 +24,7 @@ class PlacementTest {
             List<NodeRow> nodes = nodes(nodeCount, 1);
             int partitions = 1 + random.nextInt(60);
 
-            List<PartitionAssignment> placed = Placement.place(nodes, List.of(), partitions, replicas);
+            List<PartitionAssignment> placed = Placement.place(nodes, Map.of(), List.of(), partitions, replicas);
 
             Map<Integer, Integer> load = new HashMap<>();
             Map<Integer, Integer> leads = new HashMap<>();
@@ -35,7 +35,8 @@ class PlacementTest {
             }
             assertThat(spread(nodes, load)).as("replicas").isLessThanOrEqualTo(1);
             assertThat(spread(nodes, leads)).as("leaders").isLessThanOrEqualTo(1);
-            assertThat(Placement.place(nodes, List.of(), partitions, replicas)).isEqualTo(placed);
+            assertThat(Placement.place(nodes, Map.of(), List.of(), partitions, replicas))
+                    .isEqualTo(placed);
         }
     }
 
@@ -51,7 +52,8 @@ class PlacementTest {
         List<NodeRow> nodes = nodes(3, 1);
         List<PartitionAssignment> all = new ArrayList<>();
         for (int topic = 0; topic < 30; topic++) {
-            all.addAll(Placement.place(nodes, all, 1, 3)); // many topics of one partition: not all led by one node
+            all.addAll(Placement.place(
+                    nodes, Map.of(), all, 1, 3)); // many topics of one partition: not all led by one node
         }
         Map<Integer, Integer> leads = new HashMap<>();
         all.forEach(assignment -> leads.merge(assignment.getReplicaNodes(0), 1, Integer::sum));
@@ -61,7 +63,7 @@ class PlacementTest {
     @Test
     void shouldUseDifferentRacksWhereThereAreEnough() {
         List<NodeRow> nodes = nodes(9, 3);
-        for (PartitionAssignment assignment : Placement.place(nodes, List.of(), 30, 3)) {
+        for (PartitionAssignment assignment : Placement.place(nodes, Map.of(), List.of(), 30, 3)) {
             HashSet<String> racks = new HashSet<>();
             assignment
                     .getReplicaNodesList()
@@ -72,7 +74,8 @@ class PlacementTest {
 
     @Test
     void shouldSayHowManyNodesThereAre() {
-        assertThatThrownBy(() -> Placement.place(nodes(2, 1), List.of(), 1, 3)).hasMessageContaining("at most 2");
+        assertThatThrownBy(() -> Placement.place(nodes(2, 1), Map.of(), List.of(), 1, 3))
+                .hasMessageContaining("at most 2");
     }
 
     private static List<NodeRow> nodes(int count, int racks) {

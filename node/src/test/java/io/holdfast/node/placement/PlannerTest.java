@@ -16,17 +16,18 @@ import org.junit.jupiter.api.Test;
 
 class PlannerTest {
     private static final long[] SEEDS = Seeds.many(200);
+    private static final KnownDisks NO_DISKS = new KnownDisks(Map.of(), Set.of());
 
     @Test
     void nothingMovesWhereAllIsWell() {
         List<PlannedPartition> partitions = placed(nodes(3), 12, 3);
-        assertThat(Planner.next(nodes(3), partitions, 100)).isEmpty();
+        assertThat(Planner.next(nodes(3), partitions, NO_DISKS, 100)).isEmpty();
     }
 
     @Test
     void aNewNodeGetsItsShareAndNothingElseMoves() {
         List<PlannedPartition> partitions = placed(nodes(3), 12, 3);
-        List<PlannedChange> changes = Planner.all(nodes(4), partitions);
+        List<PlannedChange> changes = Planner.all(nodes(4), partitions, Map.of());
         assertThat(changes.stream().filter(PlannedChange::moves)).hasSize(9);
         assertThat(changes.stream().filter(PlannedChange::moves))
                 .allMatch(change -> change.to().contains(4) && !change.from().contains(4));
@@ -40,7 +41,7 @@ class PlannerTest {
         List<PlannedNode> nodes = nodes(4);
         nodes.set(0, leaving(1));
         List<PlannedPartition> partitions = placed(nodes(4), 40, 3);
-        List<PlannedChange> changes = Planner.next(nodes, partitions, 5);
+        List<PlannedChange> changes = Planner.next(nodes, partitions, NO_DISKS, 5);
         assertThat(changes.stream().filter(PlannedChange::moves)).hasSize(5);
         List<PlannedPartition> after = after(partitions, changes);
         assertThat(leads(after)).doesNotContainKey(1);
@@ -52,7 +53,7 @@ class PlannerTest {
         List<PlannedNode> nodes = nodes(3);
         nodes.set(0, leaving(1));
         List<PlannedPartition> partitions = placed(nodes(3), 6, 3);
-        List<PlannedChange> changes = Planner.all(nodes, partitions);
+        List<PlannedChange> changes = Planner.all(nodes, partitions, Map.of());
         assertThat(changes).noneMatch(PlannedChange::moves);
         assertThat(leads(after(partitions, changes))).doesNotContainKey(1);
     }
@@ -63,7 +64,9 @@ class PlannerTest {
         nodes.set(3, new PlannedNode(4, "", false, false, "node 4 has not answered"));
         List<PlannedPartition> moving =
                 List.of(new PlannedPartition(1, 0, List.of(1, 2, 4), 3, true, Set.of(), Set.of(), Set.of()));
-        assertThat(Planner.next(nodes, moving, 0)).extracting(PlannedChange::to).containsExactly(List.of(1, 2, 3));
+        assertThat(Planner.next(nodes, moving, NO_DISKS, 0))
+                .extracting(PlannedChange::to)
+                .containsExactly(List.of(1, 2, 3));
     }
 
     @Test
@@ -72,7 +75,7 @@ class PlannerTest {
         List<PlannedNode> nodes = nodes(5);
         nodes.set(2, new PlannedNode(3, "", false, true, ""));
         nodes.set(4, new PlannedNode(5, "", false, true, ""));
-        List<PlannedPartition> after = after(partitions, Planner.all(nodes, partitions));
+        List<PlannedPartition> after = after(partitions, Planner.all(nodes, partitions, Map.of()));
         assertThat(loads(after)).containsEntry(3, 12).doesNotContainKey(5);
         assertThat(loads(after)).containsEntry(4, 8);
     }
@@ -82,17 +85,19 @@ class PlannerTest {
         List<PlannedNode> nodes = List.of(node(1, "a"), node(2, "a"), node(3, "b"), node(4, "c"));
         List<PlannedPartition> partitions =
                 List.of(new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(), Set.of(), Set.of()));
-        assertThat(Planner.all(nodes, partitions)).extracting(PlannedChange::to).containsExactly(List.of(1, 4, 3));
+        assertThat(Planner.all(nodes, partitions, Map.of()))
+                .extracting(PlannedChange::to)
+                .containsExactly(List.of(1, 4, 3));
     }
 
     @Test
     void missingReplicasAreMadeOneAtATime() {
         List<PlannedPartition> partitions =
                 List.of(new PlannedPartition(1, 0, List.of(2), 3, false, Set.of(), Set.of(), Set.of()));
-        assertThat(Planner.next(nodes(3), partitions, 10))
+        assertThat(Planner.next(nodes(3), partitions, NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2, 1));
-        assertThat(Planner.all(nodes(3), partitions))
+        assertThat(Planner.all(nodes(3), partitions, Map.of()))
                 .extracting(change -> new HashSet<>(change.to()))
                 .containsExactly(new HashSet<>(Set.of(1, 2, 3)));
     }
@@ -100,23 +105,23 @@ class PlannerTest {
     @Test
     void aDamagedReplicaIsGivenUpAndMadeAnewWhenItIsGone() {
         PlannedPartition ill = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1), Set.of(), Set.of());
-        assertThat(Planner.next(nodes(3), List.of(ill), 10))
+        assertThat(Planner.next(nodes(3), List.of(ill), NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .as("no other node can take it")
                 .containsExactly(List.of(2, 3));
-        assertThat(Planner.next(nodes(3), List.of(ill.on(List.of(2, 3))), 10))
+        assertThat(Planner.next(nodes(3), List.of(ill.on(List.of(2, 3))), NO_DISKS, 10))
                 .as("what was damaged is still there")
                 .isEmpty();
-        assertThat(Planner.next(nodes(3), List.of(ill.on(List.of(2, 3)).settled()), 10))
+        assertThat(Planner.next(nodes(3), List.of(ill.on(List.of(2, 3)).settled()), NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2, 3, 1));
         PlannedPartition onTheWay =
                 new PlannedPartition(1, 0, List.of(1, 2, 3), 3, true, Set.of(1), Set.of(), Set.of());
-        assertThat(Planner.next(nodes(3), List.of(onTheWay), 0))
+        assertThat(Planner.next(nodes(3), List.of(onTheWay), NO_DISKS, 0))
                 .extracting(PlannedChange::to)
                 .as("also where it was on its way")
                 .containsExactly(List.of(2, 3));
-        assertThat(Planner.next(nodes(4), List.of(ill), 10))
+        assertThat(Planner.next(nodes(4), List.of(ill), NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2, 3, 4));
     }
@@ -126,11 +131,11 @@ class PlannerTest {
         PlannedPartition all =
                 new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1, 2, 3), Set.of(), Set.of());
         PlannedPartition only = new PlannedPartition(1, 1, List.of(1), 1, false, Set.of(1), Set.of(), Set.of());
-        assertThat(Planner.next(nodes(3), List.of(all, only), 10)).noneMatch(PlannedChange::moves);
+        assertThat(Planner.next(nodes(3), List.of(all, only), NO_DISKS, 10)).noneMatch(PlannedChange::moves);
         List<PlannedNode> nodes = nodes(4);
         nodes.set(1, new PlannedNode(2, "", false, false, ""));
         PlannedPartition ill = new PlannedPartition(1, 0, List.of(1, 2, 3), 3, false, Set.of(1), Set.of(), Set.of());
-        assertThat(Planner.next(nodes, List.of(ill), 10)).noneMatch(PlannedChange::moves);
+        assertThat(Planner.next(nodes, List.of(ill), NO_DISKS, 10)).noneMatch(PlannedChange::moves);
     }
 
     @Test
@@ -151,7 +156,7 @@ class PlannerTest {
     void aReplicaThatIsAboutToLeaveIsCopiedIfAllThatStayAreDamaged() {
         PlannedPartition shrinking = new PlannedPartition(1, 0, List.of(1), 1, true, Set.of(1), Set.of(), Set.of());
 
-        assertThat(Planner.next(nodes(3), List.of(shrinking), 10))
+        assertThat(Planner.next(nodes(3), List.of(shrinking), NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(1, 2));
     }
@@ -159,7 +164,10 @@ class PlannerTest {
     private static List<List<Integer>> repair(
             List<Integer> on, boolean moving, Set<Integer> damaged, Set<Integer> stopped) {
         return Planner.next(
-                        nodes(3), List.of(new PlannedPartition(1, 0, on, 3, moving, damaged, stopped, Set.of())), 10)
+                        nodes(3),
+                        List.of(new PlannedPartition(1, 0, on, 3, moving, damaged, stopped, Set.of())),
+                        NO_DISKS,
+                        10)
                 .stream()
                 .map(PlannedChange::to)
                 .toList();
@@ -169,7 +177,7 @@ class PlannerTest {
     void replicasTooManyGo() {
         List<PlannedPartition> partitions =
                 List.of(new PlannedPartition(1, 0, List.of(2, 1, 3), 1, false, Set.of(), Set.of(), Set.of()));
-        assertThat(Planner.all(nodes(3), partitions))
+        assertThat(Planner.all(nodes(3), partitions, Map.of()))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2));
     }
@@ -178,24 +186,25 @@ class PlannerTest {
     void fewerReplicasKeepThoseThatAnswerInOneStep() {
         for (int dead = 1; dead <= 3; dead++) {
             int gone = dead;
-            assertThat(Planner.next(withDown(3, gone), List.of(partition(List.of(1, 2, 3), 1)), 10))
+            assertThat(Planner.next(withDown(3, gone), List.of(partition(List.of(1, 2, 3), 1)), NO_DISKS, 10))
                     .singleElement()
                     .satisfies(change -> assertThat(change.to()).hasSize(1).doesNotContain(gone));
         }
-        assertThat(Planner.next(withDown(5, 1, 4), List.of(partition(List.of(1, 2, 3, 4, 5), 3)), 10))
+        assertThat(Planner.next(withDown(5, 1, 4), List.of(partition(List.of(1, 2, 3, 4, 5), 3)), NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2, 3, 5));
     }
 
     @Test
     void aPartitionWithoutAMajorityKeepsItsReplicas() {
-        assertThat(Planner.next(withDown(5, 2, 3), List.of(partition(List.of(1, 2, 3), 1)), 10))
+        assertThat(Planner.next(withDown(5, 2, 3), List.of(partition(List.of(1, 2, 3), 1)), NO_DISKS, 10))
                 .isEmpty();
     }
 
     @Test
     void aPartitionWithAMemberDownIsNotMovedForBalance() {
-        assertThat(Planner.next(withDown(4, 3), placed(nodes(3), 12, 3), 10)).isEmpty();
+        assertThat(Planner.next(withDown(4, 3), placed(nodes(3), 12, 3), NO_DISKS, 10))
+                .isEmpty();
     }
 
     @Test
@@ -204,7 +213,7 @@ class PlannerTest {
         nodes.set(1, leaving(2));
         nodes.set(2, new PlannedNode(3, "", false, false, "node 3 has not answered"));
 
-        assertThat(Planner.next(nodes, List.of(partition(List.of(1, 2, 3), 3)), 10))
+        assertThat(Planner.next(nodes, List.of(partition(List.of(1, 2, 3), 3)), NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(1, 4, 2));
     }
@@ -214,7 +223,7 @@ class PlannerTest {
         PlannedPartition copying =
                 new PlannedPartition(1, 0, List.of(1, 2, 3), 1, false, Set.of(), Set.of(), Set.of(1));
 
-        assertThat(Planner.next(nodes(3), List.of(copying), 10))
+        assertThat(Planner.next(nodes(3), List.of(copying), NO_DISKS, 10))
                 .extracting(PlannedChange::to)
                 .containsExactly(List.of(2));
     }
@@ -246,8 +255,8 @@ class PlannerTest {
             List<PlannedPartition> partitions = placed(nodes, 1 + random.nextInt(60), replicas);
             for (int round = 0; round < 3; round++) {
                 disturb(random, nodes, replicas);
-                List<PlannedChange> changes = Planner.all(nodes, partitions);
-                assertThat(Planner.all(nodes, partitions))
+                List<PlannedChange> changes = Planner.all(nodes, partitions, Map.of());
+                assertThat(Planner.all(nodes, partitions, Map.of()))
                         .as("seed %d: deterministic", seed)
                         .isEqualTo(changes);
                 partitions = after(partitions, changes);
@@ -325,7 +334,7 @@ class PlannerTest {
                         .build())
                 .toList();
         List<PlannedPartition> partitions = new ArrayList<>();
-        for (PartitionAssignment assignment : Placement.place(rows, List.of(), count, replicas)) {
+        for (PartitionAssignment assignment : Placement.place(rows, Map.of(), List.of(), count, replicas)) {
             partitions.add(new PlannedPartition(
                     1,
                     partitions.size(),

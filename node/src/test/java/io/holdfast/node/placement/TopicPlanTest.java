@@ -14,6 +14,7 @@ import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.PartitionKeys;
 import io.holdfast.v1.SplitOff;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,17 +33,18 @@ class TopicPlanTest {
     @ParameterizedTest
     @CsvSource({"1, 1, 1", "3, 3, 3", "4, 3, 3", "5, 5, 3", "2, 2, 1"})
     void shouldChooseAnOddNumberOfReplicasUpToThree(int joined, int meant, int replicas) {
-        assertThat(TopicPlan.plan(image(joined), meant, id -> false, "t", 0, 0, 100)
+        assertThat(TopicPlan.plan(image(joined), meant, withDown(id -> false), "t", 0, 0, 100)
                         .getReplicas())
                 .isEqualTo(replicas);
     }
 
     @Test
     void shouldRefuseRatherThanKeepOneCopyWhenNodesAreStillToCome() {
-        assertThatThrownBy(() -> TopicPlan.plan(image(1), 3, id -> false, "t", 0, 0, 100))
+        assertThatThrownBy(() -> TopicPlan.plan(image(1), 3, withDown(id -> false), "t", 0, 0, 100))
                 .isInstanceOf(Refusal.class)
                 .hasMessageContaining("start more nodes");
-        assertThat(TopicPlan.plan(image(1), 3, id -> false, "t", 0, 1, 100).getReplicas())
+        assertThat(TopicPlan.plan(image(1), 3, withDown(id -> false), "t", 0, 1, 100)
+                        .getReplicas())
                 .as("one copy, for those who ask for it")
                 .isEqualTo(1);
     }
@@ -56,7 +60,7 @@ class TopicPlanTest {
                         .setSplitOff(SplitOff.newBuilder().setParent(parent).setParentEnd(5))
                         .build(),
                 PartitionKeys.newBuilder().setHashFirst(20).setHashLast(-1).build());
-        CreateTopicCommand topic = TopicPlan.plan(image(1), 1, id -> false, "t", 3, 1, 100);
+        CreateTopicCommand topic = TopicPlan.plan(image(1), 1, withDown(id -> false), "t", 3, 1, 100);
 
         if (valid) {
             assertThat(TopicPlan.withKeys(image(1), topic, keys)
@@ -92,14 +96,15 @@ class TopicPlanTest {
                 image = image.withNodeState(node, state);
             }
 
-            CreateTopicCommand created = TopicPlan.plan(image, nodes, digits(down)::contains, "t", 4, replicas, 100);
+            CreateTopicCommand created =
+                    TopicPlan.plan(image, nodes, withDown(digits(down)::contains), "t", 4, replicas, 100);
             TopicRow topic = TopicRow.newBuilder()
                     .setReplicas(created.getReplicas())
                     .addAllAssignments(created.getAssignmentsList())
                     .build();
             List<PartitionAssignment> all = new ArrayList<>(created.getAssignmentsList());
-            all.addAll(
-                    TopicPlan.grow(image, digits(down)::contains, topic, 8, 100).getAssignmentsList());
+            all.addAll(TopicPlan.grow(image, withDown(digits(down)::contains), topic, 8, 100)
+                    .getAssignmentsList());
 
             assertThat(created.getReplicas())
                     .as("the number that the planner restores")
@@ -120,7 +125,7 @@ class TopicPlanTest {
                 .build();
         MetadataImage image = MetadataCommands.apply(image(3), 10, 0, recovery, MetadataReply.newBuilder());
 
-        assertThat(TopicPlan.plan(image, 1, id -> id != 1, "t", 1, 0, 1)
+        assertThat(TopicPlan.plan(image, 1, withDown(id -> id != 1), "t", 1, 0, 1)
                         .getAssignments(0)
                         .getReplicaNodesList())
                 .containsExactly(1);
@@ -139,5 +144,11 @@ class TopicPlanTest {
         }
         ClusterNodes cluster = new ClusterNodes(rows, new TreeMap<>(), List.of(), 1);
         return MetadataImage.EMPTY.with(nodes, cluster);
+    }
+
+    private static ClusterState withDown(IntPredicate isDown) {
+        ClusterState state = new ClusterState("c", 1);
+        IntStream.range(1, 10).filter(isDown).forEach(node -> state.setDown(node, true));
+        return state;
     }
 }

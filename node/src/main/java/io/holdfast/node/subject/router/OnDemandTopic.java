@@ -68,8 +68,7 @@ public final class OnDemandTopic {
     private CreateTopicCommand plan(MetadataImage image) {
         FeatureLevel.require(image, FeatureLevel.SECOND, "the topic " + name);
         int partitions = partitionCount.applyAsInt(image);
-        return TopicPlan.planOwn(
-                        image, node.metadata().voters(), node.state()::isDownOrSick, name, partitions, 0, partitions)
+        return TopicPlan.planOwn(image, node.metadata().voters(), node.state(), name, partitions, 0, partitions)
                 .toBuilder()
                 .setConfig(config)
                 .build();

@@ -166,7 +166,7 @@ final class QueuePlan implements Function<MetadataImage, TopologyStep<DeclaredQu
     }
 
     private CreateTopicCommand newTopic(MetadataImage image, String name) {
-        return TopicPlan.plan(image, node.metadata().voters(), node.state()::isDownOrSick, name, 1, 0, 1);
+        return TopicPlan.plan(image, node.metadata().voters(), node.state(), name, 1, 0, 1);
     }
 
     /** Those with which the API creates a group of a topic, and deletes what the queue takes with it when it ends. */
