@@ -106,6 +106,14 @@ public final class EmbeddedCluster extends RunningCluster {
         start(nodeId);
     }
 
+    /** Like {@link #restart}, with one more setting until the next start. */
+    public void restartWith(int nodeId, String setting) {
+        stop(nodeId);
+        List<String> all = new ArrayList<>(settings);
+        all.add(setting);
+        nodes.set(nodeId - 1, start(layout.node(nodeId), all));
+    }
+
     /** Stops a node as an operator would. Has no effect if it is stopped already. */
     public void stop(int nodeId) {
         nodes.get(nodeId - 1).close();

@@ -1,9 +1,8 @@
 package io.holdfast.chaos.scenario;
 
 import java.io.IOException;
-import java.util.List;
 
-/** Scripts in which the disks of nodes damage files, are full, or fail to flush. */
+/** Scripts in which the disks of nodes damage files, or fail to flush. */
 final class DiskScripts {
     private DiskScripts() {}
 
@@ -40,24 +39,6 @@ final class DiskScripts {
             run.failSyncs(node);
             run.calm(1, 3);
             run.start(node);
-            run.awaitProgress(Scenarios.PROGRESS);
-        }
-    }
-
-    static void fullDisks(Run run) throws Exception {
-        for (int round = 0; run.goesOn() || round < 3; round++) {
-            List<Integer> victims = round % 3 == 1 ? run.nodes() : List.of(run.leader());
-            for (int node : victims) {
-                if (round % 3 == 2) {
-                    run.fillDisk(node);
-                } else {
-                    run.nearlyFillDisk(node);
-                }
-            }
-            run.calm(3, 6);
-            for (int node : victims) {
-                run.freeDisk(node);
-            }
             run.awaitProgress(Scenarios.PROGRESS);
         }
     }

@@ -383,22 +383,27 @@ public final class Run {
         log.begin(node, "disk full", "nearly-fill-disk");
     }
 
-    /** Fills the disk completely. The node may stop. */
+    /** Fills the disk completely. The node must continue to run. */
     public void fillDisk(int node) throws IOException {
-        toldToFail.add(node);
         environment.fillDisk(node, 0);
         filled.add(node);
         log.begin(node, "disk full", "fill-disk");
     }
 
-    /** Frees the disk, and starts the node again if it has stopped. */
     public void freeDisk(int node) throws IOException {
         environment.freeDisk(node);
         filled.remove(node);
         log.end(node, "disk full", "free-disk");
-        if (toldToFail.remove(node)) {
-            start(node);
-        }
+    }
+
+    /** A further client of the cluster. The caller closes it. */
+    HoldfastClient connect() {
+        return HoldfastClient.connect(environment.clients());
+    }
+
+    /** Writes a figure about the whole cluster to the histories and the report. */
+    void note(String what, int figure) {
+        log.note(0, what, figure);
     }
 
     /** Whether a node that is down has files of a kind. */
@@ -529,8 +534,8 @@ public final class Run {
         bent.forEach(node -> repairs.add(() -> moveClock(node, Duration.ZERO)));
         bent.forEach(node -> repairs.add(() -> slowSyncs(node, Duration.ZERO)));
         hung.forEach(node -> repairs.add(() -> hangDisk(node, false)));
-        nodes().stream().filter(node -> !filled.contains(node)).forEach(node -> repairs.add(() -> startIfDown(node)));
         filled.forEach(node -> repairs.add(() -> freeDisk(node)));
+        nodes().forEach(node -> repairs.add(() -> startIfDown(node)));
         nodes().forEach(node -> repairs.add(() -> start(node)));
         IOException failure = null;
         for (Repair repair : repairs) {

@@ -71,6 +71,10 @@ public record Scenario(
         return new Scenario(name, about, needs, isSmoke, isSecured, 1, smallDiskMebibytes, yaml, more, faults);
     }
 
+    Scenario withNodes(int count) {
+        return new Scenario(name, about, needs, isSmoke, isSecured, count, smallDiskMebibytes, yaml, more, faults);
+    }
+
     Scenario with(Workload.Maker... workloads) {
         return with(new Workloads(List.of(workloads), more.protocols(), more.hasRollback()));
     }

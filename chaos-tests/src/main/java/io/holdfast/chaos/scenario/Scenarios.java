@@ -346,10 +346,17 @@ public final class Scenarios {
             Scenario.of(
                             "full-disk",
                             "the disks of one or all nodes are nearly full, and one is completely full",
-                            DiskScripts::fullDisks,
+                            FullDiskScripts::ballast,
                             SMALL_DISK)
                     .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 16MiB")
                     .withProtocols(MatrixWorkload::new),
+            Scenario.of(
+                            "growing-topic",
+                            "one topic fills five small disks; replicas move and never return, and a trim mends all",
+                            FullDiskScripts::growingTopic,
+                            SMALL_DISK)
+                    .withNodes(5)
+                    .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 32MiB"),
             Scenario.of(
                             "backup-restore",
                             "backups under load; then all disks are lost, and a new cluster gets the last backup",
