@@ -37,7 +37,16 @@ public record HealthDescription(
             Map<Integer, String> notReady,
             List<DrainingGroup> drainingGroups,
             List<DeletedHome> deletedHomes) {
-        this(unavailable, underReplicated, metadata, impaired, notReady, drainingGroups, deletedHomes, Map.of(), List.of());
+        this(
+                unavailable,
+                underReplicated,
+                metadata,
+                impaired,
+                notReady,
+                drainingGroups,
+                deletedHomes,
+                Map.of(),
+                List.of());
     }
 
     /** Without deleted homes. */

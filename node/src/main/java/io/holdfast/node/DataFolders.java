@@ -5,6 +5,7 @@ import io.holdfast.node.metadata.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The folders of a data directory that a node creates only after it has stored its cluster in the state tables. */
@@ -19,7 +20,7 @@ final class DataFolders {
     static final String SUBJECTS = "subjects";
 
     /** The folders that writes wait for. */
-    static final List<String> FLUSHED = List.of(RAFT, JOURNAL, PARTITIONS, "state");
+    static final List<String> FLUSHED = List.of(RAFT, JOURNAL, PARTITIONS, STATE);
 
     private DataFolders() {}
 

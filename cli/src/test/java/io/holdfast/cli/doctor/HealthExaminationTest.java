@@ -63,7 +63,8 @@ class HealthExaminationTest {
                                 Map.of(1, "the disk of /a hangs"),
                                 List.of(),
                                 List.of(),
-                                troubles))
+                                troubles,
+                                List.of()))
                 .run(NOW);
 
         assertThat(findings.hasProblem()).isTrue();

@@ -239,7 +239,9 @@ public final class ClusterState {
 
     /** If not, readers go to another node: the replica is damaged, or its disk is sick or full. */
     public boolean servesReads(PartitionReplica replica) {
-        return replica.damage() == null && !disks.standsAsideHere(replica.group().group()) && !replica.lacksRoom();
+        return replica.damage() == null
+                && !disks.standsAsideHere(replica.group().group())
+                && !replica.lacksRoom();
     }
 
     public DamagedReplicas damaged() {

@@ -10,7 +10,6 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.placement.Successors.Fitness;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
