@@ -18,16 +18,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Damage of the metadata, the segments and the state tables on members of a cluster of three. */
 class DamagedMemberIT {
     private static final String NEW_ID = "new cluster id: ";
 
-    private final EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of());
+    private final EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of("raft.log-segment-size=16KiB"));
     private final HoldfastClient client = cluster.connect();
 
     DamagedMemberIT() throws IOException {}
@@ -67,8 +69,34 @@ class DamagedMemberIT {
         cluster.passed();
     }
 
+    /** The leader meets the damage when it reads an old file of its log for node 3. */
+    @Test
+    @Tag("slow")
+    void shouldReplaceMetadataThatAreDamagedWhileItRuns() throws IOException {
+        cluster.kill(3);
+        for (int i = 0; i < 300; i++) {
+            client.topics().create("topic-" + i + "-".repeat(200), 1, 1);
+        }
+        cluster.kill(1, 2); // Ratis keeps old files in memory until a restart
+        CompletableFuture<Void> first =
+                CompletableFuture.runAsync(() -> cluster.start(1), task -> new Thread(task).start());
+        cluster.start(2);
+        first.join();
+        int leader = cluster.metadataLeader(client);
+        FileDamage.flipInMetadataLog(cluster.dataDirectory(leader), "topic-0-");
+
+        cluster.start(3);
+
+        awaitVotesAgain(leader);
+        cluster.passed();
+    }
+
     private void assertVotesAgain(int node) {
         cluster.start(node);
+        awaitVotesAgain(node);
+    }
+
+    private void awaitVotesAgain(int node) {
         Path data = cluster.dataDirectory(node);
         await("a new replica of the metadata", PATIENCE, () -> Files.exists(data.resolve("raft/metadata-discarded")));
         await(
