@@ -5,6 +5,7 @@ import io.holdfast.node.metadata.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The folders of a data directory that a node creates only after it has stored its cluster in the state tables. */

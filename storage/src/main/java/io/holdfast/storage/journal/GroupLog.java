@@ -25,6 +25,7 @@ public final class GroupLog {
     /** The start of a log that may have lost its last entries or its vote. No checkpoint reaches it. */
     static final long LOST_END = 1L << 62;
 
+    public static final long ANY_TERM = -1;
     private static final long UNKNOWN = -1;
 
     private final UUID group;
@@ -120,7 +121,7 @@ public final class GroupLog {
     /**
      * The intact entries that follow this one, until they have about this size. They can be before a gap. Empty at the end of the log.
      *
-     * @param itsTerm negative if it is unknown
+     * @param itsTerm negative, such as {@link #ANY_TERM}, if it is unknown
      * @throws DamagedLogException if the next entry is damaged or may be lost
      */
     public List<LogEntry> readAfter(long index, long itsTerm, int bytesMax) throws IOException {

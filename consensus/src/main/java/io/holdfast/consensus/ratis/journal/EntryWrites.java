@@ -6,6 +6,7 @@ import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.raft.PayloadStore.Command;
 import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RaftBytes;
+import io.holdfast.storage.journal.GroupLog;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
@@ -122,7 +123,8 @@ final class EntryWrites {
 
     private void storeUpTo(LogEntryProto last) throws IOException {
         while (lastStored() + 1 < last.getIndex()) {
-            List<LogEntryProto> earlier = writer.call(journal -> stored.readAfter(lastStored(), PIECE_BYTES));
+            List<LogEntryProto> earlier =
+                    writer.call(journal -> stored.readAfter(lastStored(), GroupLog.ANY_TERM, PIECE_BYTES));
             if (earlier.isEmpty()) { // they were applied meanwhile, or the log is closed
                 break;
             }

@@ -9,6 +9,7 @@ import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.LogStore;
 import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.consensus.ratis.files.RaftLogFiles;
+import io.holdfast.storage.journal.GroupLog;
 import io.holdfast.storage.journal.Journal;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
@@ -110,7 +111,7 @@ public final class GroupLogStore implements LogStore {
             return;
         }
         long end = shared.start().read(journal -> last.of(entries));
-        for (long read = index, term = -1; read < end; ) {
+        for (long read = index, term = GroupLog.ANY_TERM; read < end; ) {
             long after = read;
             long itsTerm = term;
             List<LogEntryProto> piece = shared.start().call(journal -> entries.readAfter(after, itsTerm, PIECE_BYTES));
