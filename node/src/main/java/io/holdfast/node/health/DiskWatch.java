@@ -159,7 +159,9 @@ public final class DiskWatch implements Closeable {
         judge.shutdown();
         probes.forEach(probe -> prober.execute(probe::close));
         prober.shutdown();
-        Uninterruptibles.awaitTerminationUninterruptibly(judge, PROBE_MS, TimeUnit.MILLISECONDS);
-        Uninterruptibles.awaitTerminationUninterruptibly(prober, PROBE_MS, TimeUnit.MILLISECONDS);
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(judge, PROBE_MS, TimeUnit.MILLISECONDS)
+                || !Uninterruptibles.awaitTerminationUninterruptibly(prober, PROBE_MS, TimeUnit.MILLISECONDS)) {
+            LOG.info("a probe of the disk has not ended; the node stops without it");
+        }
     }
 }
