@@ -50,7 +50,7 @@ class DamagedMemberIT {
     @Test
     void shouldCopyDamagedMetadataAndKeepItsPartitions() throws IOException {
         cluster.kill(1);
-        FileDamage.flipInMetadataLog(cluster.dataDirectory(1), "orders");
+        NodeFiles.flipInMetadataLog(cluster.dataDirectory(1), "orders");
         assertThat(run(0, "node", "repair", cluster.dataDirectory(1).toString(), "--yes"))
                 .contains("log_", "Start the node");
         assertVotesAgain(1);
@@ -83,7 +83,7 @@ class DamagedMemberIT {
         cluster.start(2);
         first.join();
         int leader = cluster.metadataLeader(client);
-        FileDamage.flipInMetadataLog(cluster.dataDirectory(leader), "topic-0-");
+        NodeFiles.flipInMetadataLog(cluster.dataDirectory(leader), "topic-0-");
 
         cluster.start(3);
 
@@ -115,7 +115,7 @@ class DamagedMemberIT {
         client.topics().create("missed", 1, 1);
         cluster.kill(2);
         cluster.stop(1);
-        FileDamage.EMPTIED.apply(FileDamage.last(metadata(2).resolve("current"), "log_inprogress_*"));
+        FileDamage.EMPTIED.apply(NodeFiles.last(metadata(2).resolve("current"), "log_inprogress_*"));
         FileDamage.REMOVED.apply(metadata(2).resolve("flushed"));
 
         cluster.startKilled();
@@ -131,8 +131,8 @@ class DamagedMemberIT {
     @Test
     void shouldKeepAllReplicasIfTheMetadataOfMostNodesAreDamaged() throws IOException {
         cluster.kill(1, 2, 3);
-        FileDamage.flipInMetadataLog(cluster.dataDirectory(1), "orders");
-        FileDamage.flipInMetadataLog(cluster.dataDirectory(2), "orders");
+        NodeFiles.flipInMetadataLog(cluster.dataDirectory(1), "orders");
+        NodeFiles.flipInMetadataLog(cluster.dataDirectory(2), "orders");
 
         assertThat(run(0, "node", "recover", cluster.dataDirectory(1).toString()))
                 .contains("damaged: ", "topics: 0");
@@ -162,7 +162,23 @@ class DamagedMemberIT {
         cluster.start(2);
 
         cluster.awaitCaughtUp(client, 2, "orders", 0, 1, PATIENCE);
-        assertThat(FileDamage.last(data, "set-aside-*").resolve("partitions")).isNotEmptyDirectory();
+        assertThat(NodeFiles.last(data, "set-aside-*").resolve("partitions")).isNotEmptyDirectory();
+        cluster.passed();
+    }
+
+    @Test
+    void shouldRejoinOnRequestWithoutDamage() throws IOException {
+        Path data = cluster.dataDirectory(3);
+        cluster.stop(3);
+
+        assertThat(run(0, "node", "repair", data.toString(), "--rejoin")).contains("Nothing was changed");
+        assertThat(data.resolve("partitions")).isNotEmptyDirectory();
+        run(0, "node", "repair", data.toString(), "--rejoin", "--yes");
+        assertThat(data.resolve("partitions")).doesNotExist();
+        cluster.start(3);
+
+        cluster.awaitCaughtUp(client, 3, "orders", 0, 1, PATIENCE);
+        assertThat(NodeFiles.last(data, "set-aside-*").resolve("partitions")).isNotEmptyDirectory();
         cluster.passed();
     }
 
@@ -182,8 +198,8 @@ class DamagedMemberIT {
         for (Map.Entry<String, Long> topic : topics.entrySet()) {
             List<String> parts = Splitter.on('.').splitToList(topic.getKey());
             Path log =
-                    FileDamage.last(cluster.dataDirectory(2).resolve("partitions/" + topic.getValue() + "-0"), "log-*");
-            Path file = FileDamage.last(log, "*." + parts.get(1));
+                    NodeFiles.last(cluster.dataDirectory(2).resolve("partitions/" + topic.getValue() + "-0"), "log-*");
+            Path file = NodeFiles.last(log, "*." + parts.get(1));
             FileDamage.valueOf(parts.get(0)).apply(file);
         }
 
@@ -207,7 +223,7 @@ class DamagedMemberIT {
     }
 
     private Path metadata(int node) {
-        return FileDamage.metadataFolder(cluster.dataDirectory(node));
+        return NodeFiles.metadataFolder(cluster.dataDirectory(node));
     }
 
     private static long send(HoldfastClient client, String topic) {

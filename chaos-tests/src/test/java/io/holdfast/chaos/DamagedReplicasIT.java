@@ -55,11 +55,11 @@ class DamagedReplicasIT {
     }
 
     private Path flip(int node, AcknowledgedRecords records, long offset) throws IOException {
-        return FileHarm.flipInJournal(cluster.dataDirectory(node), records.values.get(offset));
+        return NodeFiles.flipInJournal(cluster.dataDirectory(node), records.values.get(offset));
     }
 
     private Path journalWith(int node, String value) throws IOException {
-        return FileHarm.journalWith(cluster.dataDirectory(node), value);
+        return NodeFiles.journalWith(cluster.dataDirectory(node), value);
     }
 
     private ReplicaDescription awaitDamaged(int node, AcknowledgedRecords records) {
@@ -132,7 +132,7 @@ class DamagedReplicasIT {
         records.awaitOn(cluster, client, 1, 2, 3);
         cluster.kill(1, 2, 3);
         for (int node = 1; node <= 2; node++) {
-            Files.delete(FileHarm.segmentWith(cluster.dataDirectory(node), records.values.get(20L)));
+            Files.delete(NodeFiles.segmentWith(cluster.dataDirectory(node), records.values.get(20L)));
         }
 
         cluster.startKilled();
@@ -253,10 +253,10 @@ class DamagedReplicasIT {
         stopped.publish(client, 2, BYTES);
         cluster.kill(1);
         Path data = cluster.dataDirectory(1);
-        FileHarm.flip(FileHarm.segmentWith(data, hidden.values.get(0L)), hidden.values.get(0L));
-        FileHarm.flip(FileHarm.segmentWith(data, hidden.values.get(17L)), hidden.values.get(17L));
-        Files.delete(FileHarm.segmentWith(data, stopped.values.get(12L)));
-        Files.delete(FileHarm.segmentWith(data, stopped.values.get(32L)));
+        NodeFiles.flip(NodeFiles.segmentWith(data, hidden.values.get(0L)), hidden.values.get(0L));
+        NodeFiles.flip(NodeFiles.segmentWith(data, hidden.values.get(17L)), hidden.values.get(17L));
+        Files.delete(NodeFiles.segmentWith(data, stopped.values.get(12L)));
+        Files.delete(NodeFiles.segmentWith(data, stopped.values.get(32L)));
         cluster.startKilled();
         client.cluster().startScrub(cluster.address(1));
         RecoveryAdmin admin = client.cluster().recovery();

@@ -178,7 +178,7 @@ class RandomDamageIT {
     }
 
     private List<String> flipARecord(int node, Random random) throws IOException {
-        Path file = FileHarm.flipInJournal(
+        Path file = NodeFiles.flipInJournal(
                 nodes.dataDirectory(node), active.values.get(active.values.lastKey() - random.nextInt(20)));
         damaged.put(node, file);
         return List.of("a record is flipped in " + folder.relativize(file));
@@ -186,17 +186,19 @@ class RandomDamageIT {
 
     /** A repair of the file system that shortens a file often costs its neighbours too. */
     private List<String> damage(int node, Random random) throws IOException {
-        Path file = FileHarm.anyFile(nodes.dataDirectory(node), random);
-        FileHarm harm = FileHarm.values()[random.nextInt(FileHarm.values().length)];
+        Path file = NodeFiles.anyFile(nodes.dataDirectory(node), random);
+        RandomDamage harm = RandomDamage.values()[random.nextInt(RandomDamage.values().length)];
         List<String> faults = new ArrayList<>(List.of(apply(harm, node, file, random)));
         Path mark = file.resolveSibling("flushed");
-        if ((harm == FileHarm.SHORTENED || harm == FileHarm.REMOVED) && Files.exists(mark) && random.nextBoolean()) {
-            faults.add(apply(random.nextBoolean() ? FileHarm.ZEROED : FileHarm.REMOVED, node, mark, random));
+        if ((harm == RandomDamage.SHORTENED || harm == RandomDamage.REMOVED)
+                && Files.exists(mark)
+                && random.nextBoolean()) {
+            faults.add(apply(random.nextBoolean() ? RandomDamage.ZEROED : RandomDamage.REMOVED, node, mark, random));
         }
         return faults;
     }
 
-    private String apply(FileHarm harm, int node, Path file, Random random) throws IOException {
+    private String apply(RandomDamage harm, int node, Path file, Random random) throws IOException {
         damaged.put(node, file);
         return harm + " " + folder.relativize(file) + " at " + harm.apply(nodes, node, file, random);
     }

@@ -41,7 +41,7 @@ class SingleNodeRepairIT {
         long lostId = client.topics().create("forgotten", 1, 1).id();
         send(client, "forgotten");
         cluster.kill(1);
-        Path log = FileDamage.flipInMetadataLog(data, "forgotten");
+        Path log = NodeFiles.flipInMetadataLog(data, "forgotten");
 
         assertThat(repair(log.toString())).contains("continues with 1 topics", "1 partitions that were created later");
 
@@ -55,7 +55,7 @@ class SingleNodeRepairIT {
     /** The last acknowledged change has no later entry that could vouch for it. */
     @Test
     void shouldNoticeTheLossOfTheLastChange() throws IOException {
-        Path log = FileDamage.last(FileDamage.metadataFolder(data).resolve("current"), "log_inprogress_*");
+        Path log = NodeFiles.last(NodeFiles.metadataFolder(data).resolve("current"), "log_inprogress_*");
         byte[] before = Files.readAllBytes(log);
         client.topics().create("last", 1, 1);
         cluster.kill(1);
@@ -72,7 +72,7 @@ class SingleNodeRepairIT {
         send(client, "young");
         send(client, "orders");
         cluster.kill(1);
-        Path log = FileDamage.last(data.resolve("state"), "*.log");
+        Path log = NodeFiles.last(data.resolve("state"), "*.log");
         FileDamage.ZEROED.apply(log);
 
         assertThat(repair(log.getFileName().toString())).contains("skips 1,000,000,000 offsets");
@@ -81,7 +81,7 @@ class SingleNodeRepairIT {
         assertThat(send(client, "young")).isGreaterThanOrEqualTo(1_000_000_000);
         assertThat(run(0, "consume", "orders", "--partition", "0", "-a", cluster.address(1)))
                 .hasLineCount(3);
-        assertThat(FileDamage.last(data, "set-aside-*").resolve("state").resolve(log.getFileName()))
+        assertThat(NodeFiles.last(data, "set-aside-*").resolve("state").resolve(log.getFileName()))
                 .exists();
         cluster.passed();
     }
@@ -89,7 +89,7 @@ class SingleNodeRepairIT {
     @Test
     void shouldLoseNothingWithTheNameOfTheFormat() throws IOException {
         cluster.kill(1);
-        Path format = FileDamage.last(data, "format-*");
+        Path format = NodeFiles.last(data, "format-*");
         FileDamage.REMOVED.apply(format);
 
         assertThat(repair("format-2")).contains("Nothing is lost");
@@ -104,12 +104,12 @@ class SingleNodeRepairIT {
         run(1, "node", "repair", data.toString(), "--yes"); // the node runs
         cluster.kill(1);
         assertThat(run(0, "node", "repair", data.toString(), "--yes")).contains("are intact");
-        Path manifest = FileDamage.last(data.resolve("state"), "MANIFEST-*");
+        Path manifest = NodeFiles.last(data.resolve("state"), "MANIFEST-*");
         FileDamage.REMOVED.apply(manifest);
 
         assertThat(repair("MANIFEST")).contains("restore a backup");
 
-        assertThat(FileDamage.last(data, "set-aside-*").resolve("partitions")).isNotEmptyDirectory();
+        assertThat(NodeFiles.last(data, "set-aside-*").resolve("partitions")).isNotEmptyDirectory();
         cluster.passed();
     }
 

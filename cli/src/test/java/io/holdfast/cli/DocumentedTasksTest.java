@@ -27,6 +27,7 @@ class DocumentedTasksTest {
             "|",
             "node (cordon|drain|uncordon|remove|replace)|--replicas|holdfast (up|down)\\b", // DocumentedClusterIT
             "certificate create|--certificates|context add", // DocumentedClusterIT
+            "node repair", // needs a stopped node: SingleNodeRepairIT, DamagedMemberIT
             "--password-prompt", // needs a terminal
             "s3://", // BucketIT
             "holdfast doctor")); // DoctorIT; its result depends on the machine

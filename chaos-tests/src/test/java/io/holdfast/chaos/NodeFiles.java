@@ -4,23 +4,22 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import io.holdfast.chaos.environment.Environment;
+import com.google.common.collect.Streams;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What can happen to any file of a node that is down. */
-enum FileHarm {
-    FLIPPED,
-    ZEROED,
-    SHORTENED,
-    REMOVED,
-    UNREADABLE;
+/** Finds files in the data directory of a node, and flips a bit of a known value in them. */
+final class NodeFiles {
+    private static final String METADATA = "raft/00000000-0000-0000-0000-000000000001";
+
+    private NodeFiles() {}
 
     /** Half of the files are journals. Of the others, each kind is equally likely, however many files it has. */
     static Path anyFile(Path data, Random random) throws IOException {
@@ -31,7 +30,7 @@ enum FileHarm {
                         TreeMap::new,
                         toList()))
                 .values());
-        List<Path> journals = files.stream().filter(FileHarm::isJournal).toList();
+        List<Path> journals = files.stream().filter(NodeFiles::isJournal).toList();
         List<Path> kind = random.nextBoolean() ? journals : kinds.get(random.nextInt(kinds.size()));
         return kind.get(random.nextInt(kind.size()));
     }
@@ -83,28 +82,30 @@ enum FileHarm {
         return flip(journalWith(data, value), value);
     }
 
-    /** Returns the position of the damage. An empty file is removed. */
-    int apply(Environment environment, int node, Path file, Random random) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        int used = bytes.length;
-        while (used > 0 && bytes[used - 1] == 0) {
-            used--;
-        }
-        int at = (int) (random.nextDouble() * used);
-        switch (used == 0 ? REMOVED : this) {
-            case FLIPPED -> {
-                bytes[at] ^= (byte) (1 << random.nextInt(8));
-                Files.write(file, bytes);
+    static Path metadataFolder(Path data) {
+        return data.resolve(METADATA);
+    }
+
+    /** Flips a bit of the first occurrence of a text in the metadata log, and returns that file. */
+    static Path flipInMetadataLog(Path data, String text) throws IOException {
+        try (DirectoryStream<Path> logs =
+                Files.newDirectoryStream(metadataFolder(data).resolve("current"), "log_*")) {
+            for (Path log : logs) {
+                byte[] bytes = Files.readAllBytes(log);
+                int at = new String(bytes, ISO_8859_1).indexOf(text);
+                if (at >= 0) {
+                    bytes[at] ^= 1;
+                    return Files.write(log, bytes);
+                }
             }
-            case ZEROED -> {
-                int sector = at / 4096 * 4096;
-                Arrays.fill(bytes, sector, Math.min(bytes.length, sector + 4096), (byte) 0);
-                Files.write(file, bytes);
-            }
-            case SHORTENED -> Files.write(file, Arrays.copyOf(bytes, at));
-            case REMOVED -> Files.delete(file);
-            case UNREADABLE -> environment.failReads(node, file, at);
         }
-        return at;
+        throw new AssertionError("the metadata log has no " + text);
+    }
+
+    /** The file with the highest name that matches. */
+    static Path last(Path folder, String glob) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, glob)) {
+            return Streams.stream(files).max(Comparator.naturalOrder()).orElseThrow();
+        }
     }
 }
