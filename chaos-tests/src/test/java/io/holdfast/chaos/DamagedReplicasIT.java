@@ -13,6 +13,8 @@ import io.holdfast.client.RecoveryAdmin;
 import io.holdfast.client.RecoveryPlan;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.PartitionCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +47,26 @@ class DamagedReplicasIT {
     void stop() {
         client.close();
         cluster.close();
+    }
+
+    /** Restarts a single node until a checkpoint has all records of the topic. A stop of the shared engine writes none. */
+    private void checkpoint(AcknowledgedRecords records) throws Exception {
+        GroupId group = GroupId.ofPartition(client.topics().get(records.topic).id(), 0);
+        Path data = cluster.dataDirectory(1);
+        cluster.stop(1);
+        for (long waitMs = 1000; checkpointedOffset(data, group) < records.values.size(); waitMs *= 2) {
+            cluster.restartWith(1, "raft.checkpoint-interval=100ms");
+            Thread.sleep(waitMs);
+            cluster.stop(1);
+        }
+        cluster.start(1);
+    }
+
+    private static long checkpointedOffset(Path data, GroupId group) throws IOException {
+        byte[] checkpoint = NodeFiles.checkpoint(data, group);
+        return checkpoint == null
+                ? 0
+                : PartitionCheckpoint.parseFrom(checkpoint).getNextOffset();
     }
 
     private AcknowledgedRecords topic(String name, int... nodes) {
@@ -210,7 +232,7 @@ class DamagedReplicasIT {
     void shouldNoticeThatTheWholeJournalWasDeleted() throws Exception {
         start(1);
         AcknowledgedRecords records = topic("alone", 1);
-        cluster.restart(1);
+        checkpoint(records);
         records.publish(client, 10, BYTES);
         Path journal = journalWith(1, records.values.get(29L)).getParent();
         Path commits = cluster.dataDirectory(1).resolve("commits");
@@ -232,7 +254,7 @@ class DamagedReplicasIT {
 
         awaitDamaged(1, records);
         recover(awaitPlan());
-        assertThat(records.publish(client, 1, BYTES)).isGreaterThan(1_000_000_000);
+        assertThat(records.publish(client, 1, BYTES)).isEqualTo(1_000_000_020L);
         cluster.passed();
     }
 
@@ -247,7 +269,8 @@ class DamagedReplicasIT {
         try (QueueConsumer consumer = client.newQueueConsumer(group)) {
             assertThat(consumer.poll(PATIENCE)).isNotNull(); // the group has now reached the first records
         }
-        cluster.restart(1);
+        checkpoint(hidden);
+        checkpoint(stopped);
         stopped.publish(client, 2, BYTES);
         stopped.publish(client, 1, 200_000);
         stopped.publish(client, 2, BYTES);

@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import com.google.common.collect.Streams;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -106,6 +108,13 @@ final class NodeFiles {
     static Path last(Path folder, String glob) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, glob)) {
             return Streams.stream(files).max(Comparator.naturalOrder()).orElseThrow();
+        }
+    }
+
+    /** The checkpoint of a group on a stopped node; null if it has none. */
+    static byte[] checkpoint(Path data, GroupId group) throws IOException {
+        try (StateTables tables = StateTables.open(data.resolve("state"), data.resolve("native"))) {
+            return tables.get(StateTables.Table.CHECKPOINTS, group.bytes());
         }
     }
 }

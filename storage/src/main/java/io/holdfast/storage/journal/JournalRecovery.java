@@ -24,7 +24,7 @@ final class JournalRecovery {
     private final Path folder;
     private final NavigableMap<Long, JournalFile> files;
     private final LogReplay logs;
-    private final BatchReader reader = new BatchReader();
+    private final JournalBatches reader = new JournalBatches();
     private final List<String> findings = new ArrayList<>();
     private final Set<JournalFile> damaged = new LinkedHashSet<>();
     /** Null if there are none, or they are replayed. */
@@ -86,7 +86,7 @@ final class JournalRecovery {
         long position = 0;
         long lastPosition = -1;
         while (next < end) {
-            BatchReader.Found batch = reader.read(file, position, next);
+            JournalBatches.Found batch = reader.read(file, position, next);
             if (batch == null || (!batch.isIntact() && next >= flushedEnd)) {
                 BatchSearch.Place later = search.after(new BatchSearch.Place(position, next), end);
                 if (later == null) {
@@ -116,7 +116,7 @@ final class JournalRecovery {
         }
     }
 
-    private void replay(BatchReader.Found batch, JournalFile file, long position) throws IOException {
+    private void replay(JournalBatches.Found batch, JournalFile file, long position) throws IOException {
         if (!batch.isIntact()) {
             damaged.add(file);
             findings.add(file.damageAt(position));
@@ -151,7 +151,7 @@ final class JournalRecovery {
     }
 
     private void writeAgain(JournalFile file, long position) throws IOException {
-        BatchReader.Found last = reader.read(file, position, next - 1);
+        JournalBatches.Found last = reader.read(file, position, next - 1);
         if (last != null && last.isIntact()) {
             file.write(last.bytes(), position);
             file.force();

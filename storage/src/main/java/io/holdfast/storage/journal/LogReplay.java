@@ -29,7 +29,7 @@ final class LogReplay {
         this.hasVotes = hasVotes;
     }
 
-    void replay(BatchReader.Found batch, JournalFile file, long position) throws IOException {
+    void replay(JournalBatches.Found batch, JournalFile file, long position) throws IOException {
         ByteBuffer bytes = batch.bytes();
         for (BatchRecords.Parsed parsed : records(bytes, file)) {
             if (!(parsed instanceof BatchRecords.Entry entry)) {

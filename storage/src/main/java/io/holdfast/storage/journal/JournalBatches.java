@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the batches of a journal at a start, also those in which only the data of entries is damaged. One thread. */
-final class BatchReader {
+final class JournalBatches {
     private ByteBuffer bytes = ByteBuffer.allocateDirect(1 << 20);
 
     /**
