@@ -72,11 +72,15 @@ class DocumentedClusterIT {
         run(commands("operate/cluster.md", "Add a node"));
         run(commands("operate/cluster.md", "Drain a node"));
         List<String> removals = commands("operate/cluster.md", "Remove or replace a node");
-        run(removals.stream().filter(line -> !line.contains("replace")).toList());
+        run(removals.stream().filter(line -> line.contains("node remove")).toList());
         // Node 2 returns as a new node, and replaces node 4.
         LocalNode removed = LocalCluster.find(folder.resolve(CLUSTER)).node(2);
         RunningCluster.await("node 2 to stop", RunningCluster.PATIENCE, () -> !removed.isRunning());
-        shell.run("rm -r " + CLUSTER + "/node-2/data && holdfast up");
+        run(removals.stream()
+                .filter(line -> line.contains("node repair"))
+                .map(line -> line.replace("DATA_DIR", CLUSTER + "/node-2/data"))
+                .toList());
+        shell.run("holdfast up");
         run(removals.stream()
                 .filter(line -> line.contains("replace"))
                 .map(line -> line.replace("2 7", "4 2"))
