@@ -1,6 +1,7 @@
 package io.holdfast.node.metadata;
 
 import com.google.common.collect.Comparators;
+import io.grpc.ConnectivityState;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
@@ -216,6 +217,13 @@ public final class MetadataClient {
             return CompletableFuture.failedFuture(Refusal.later(
                     ErrorReason.ERROR_REASON_UNAVAILABLE,
                     "try again in a moment: the metadata group has no leader",
+                    Duration.ofMillis(200)));
+        }
+        if (channels.to(address).getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channels.retryNow(address); // a call would fail unsent, but with an unknown outcome
+            return CompletableFuture.failedFuture(Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: the metadata leader, node " + leader + ", cannot be reached",
                     Duration.ofMillis(200)));
         }
         long left = Math.max(1, deadline - System.nanoTime());
