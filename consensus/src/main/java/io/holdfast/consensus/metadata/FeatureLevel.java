@@ -22,7 +22,7 @@ import java.util.Map;
  */
 public final class FeatureLevel {
     /** The highest level that this version supports. */
-    public static final int KNOWN = 4;
+    public static final int KNOWN = 5;
 
     /** The level of all fields that are marked {@code feature_level = 2}, and of the behaviour that depends on them. */
     public static final int SECOND = 2;
@@ -32,6 +32,9 @@ public final class FeatureLevel {
 
     /** The level of all fields that are marked {@code feature_level = 4}, and of the behaviour that depends on them. */
     public static final int FOURTH = 4;
+
+    /** The level of all fields that are marked {@code feature_level = 5}, and of the behaviour that depends on them. */
+    public static final int FIFTH = 5;
 
     /** The level that transactions need. */
     public static final int TRANSACTIONS = SECOND;
