@@ -1,5 +1,6 @@
 package io.holdfast.consensus.producer;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.holdfast.consensus.ProducerIdSpace;
@@ -23,12 +24,14 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -325,27 +328,43 @@ public final class ProducerTable implements ReplicatedTable {
     }
 
     /**
-     * Producers that can be removed: those idle for too long, and the longest idle ones above the cap. Producers that write dead letters
-     * are never removed. Each of them has only one row, and without it a dead letter could be written twice.
+     * Producers that can be removed: those idle for too long, and above the cap the longest idle ones of the largest {@link Owner}s.
+     * Producers that write dead letters are never removed. Each of them has only one row, and without it a dead letter could be written twice.
      *
      * @param idleMs idle time for producers without a name
      * @param namedIdleMs idle time for named producers
      * @return the command to remove them. It spares those that have written when it is applied
      */
     EvictProducersCommand evictable(long nowMs, long idleMs, long namedIdleMs, int cap) {
-        List<Long> oldestFirst = new ArrayList<>(states.keySet());
-        oldestFirst.removeIf(id -> id >= ProducerIdSpace.DEAD_LETTERS_FROM);
-        oldestFirst.sort(Comparator.comparingLong(id -> lastMs(id)));
-        int excess = oldestFirst.size() - cap;
+        List<Long> latestFirst = new ArrayList<>(states.keySet());
+        latestFirst.removeIf(id -> id >= ProducerIdSpace.DEAD_LETTERS_FROM);
+        latestFirst.sort(Comparator.comparingLong(this::lastMs).reversed());
+        Map<Owner, Integer> counts = new HashMap<>();
+        Map<Long, Integer> ranks = new LinkedHashMap<>();
+        for (long id : latestFirst) {
+            boolean isNamed = id >= ProducerIdSpace.NAMED_FROM;
+            if (nowMs - lastMs(id) <= (isNamed ? namedIdleMs : idleMs)) {
+                Owner owner = new Owner(
+                        Objects.requireNonNull(states.get(id)).user, isNamed, ProducerIdSpace.isTransactional(id));
+                ranks.put(id, counts.merge(owner, 1, Integer::sum));
+            }
+        }
+        Set<Long> kept = ranks.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .limit(cap)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
         EvictProducersCommand.Builder evictable = EvictProducersCommand.newBuilder();
-        for (long id : oldestFirst) {
-            long limit = id >= ProducerIdSpace.NAMED_FROM ? namedIdleMs : idleMs;
-            if (evictable.getProducerIdsCount() < excess || nowMs - lastMs(id) > limit) {
+        for (long id : Lists.reverse(latestFirst)) {
+            if (!kept.contains(id)) {
                 evictable.addProducerIds(id).setLastMs(lastMs(id)); // the latest, because it comes last
             }
         }
         return evictable.build();
     }
+
+    /** The producers of one kind and user. A program that creates many producers displaces its own first. */
+    private record Owner(long user, boolean isNamed, boolean isTransactional) {}
 
     private long lastMs(long producerId) {
         State state = states.get(producerId);

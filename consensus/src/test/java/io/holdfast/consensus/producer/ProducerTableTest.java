@@ -87,6 +87,19 @@ class ProducerTableTest {
         assertThat(table.decide(1, 0, 0, 1, 1).verdict()).isEqualTo(Verdict.UNKNOWN_PRODUCER);
     }
 
+    @Test
+    void shouldEvictTheProducersOfWhoeverHasMost() {
+        long sink = ProducerIdSpace.TRANSACTIONAL_FROM;
+        table.stored(ProducerIdSpace.NAMED_FROM, 0, 0, 0, 1, 0, null, 1);
+        table.stored(1, 0, 7, 0, 1, 1, null, 2);
+        table.stored(sink, 0, 8, 0, 1, 2, null, 3);
+        for (int i = 1; i <= 4; i++) {
+            table.stored(sink + i, 0, 7, 0, 1, 2 + i, null, 10 + i);
+        }
+
+        assertThat(table.evictable(100, 1_000, 1_000, 5).getProducerIdsList()).containsExactly(sink + 1, sink + 2);
+    }
+
     /** Another user could otherwise use the next sequences, and the partition would take the next records of the producer for duplicates. */
     @Test
     void shouldLetOnlyItsUserContinueAProducer() {
