@@ -213,9 +213,12 @@ groups:
 transactions:
   # The longest timeout that a producer can choose. An open transaction holds the readers of its partitions back for so long.
   timeout-max: 15m
-  # Number of transactional ids in each of their 8 shards. A full shard removes ids that were unused for timeout-max, and
-  # refuses new ones if there are none.
+  # Number of transactional ids with an active transaction in each of their 8 shards. Further transactions wait. Below
+  # feature level 5, idle ids count too, and a full shard removes those that were unused for timeout-max.
   ids-per-shard: 10000
+  # Number of transactional ids that one user can create in each shard. The shard refuses further ones until some expire.
+  # Idle ids are on disk.
+  user-ids-per-shard: 10000000
   # Opening a new id removes ids that were unused for this time.
   idle-expiry: 168h
 
@@ -261,7 +264,8 @@ producers:
   idle-expiry: 24h
   # A partition forgets a named producer that has sent no batch for this time.
   named-idle-expiry: 720h
-  # Number of producers that a partition remembers. If there are more, it forgets the one that has been idle for longest.
+  # Number of producers that a partition remembers. If there are more, it forgets the longest idle one of the largest group. A
+  # group is the named, the transactional or the other producers of one user.
   per-partition: 10000
 
 # Write "security: insecure" in place of this section to listen beyond the loopback address without certificates. Every client

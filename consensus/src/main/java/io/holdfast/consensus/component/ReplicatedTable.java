@@ -38,6 +38,11 @@ public interface ReplicatedTable {
         return 0;
     }
 
+    /** The heap of changed rows that the next checkpoint frees. Any thread, without the state lock. */
+    default long changedBytes() {
+        return 0;
+    }
+
     /** Called when the update of the last {@link #store} is on disk. */
     default void checkpointStored() throws IOException {}
 

@@ -14,9 +14,7 @@ import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.PayloadStore;
-import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.stream.ReplicaStream;
-import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.MirrorState;
@@ -194,9 +192,7 @@ final class PartitionMachine extends GroupMachine {
 
     @Override
     protected boolean mayCheckpoint() {
-        long changedBytes = table(StreamTable.TYPE).changedBytes()
-                + table(ScheduleTable.TYPE).changedBytes();
-        if (changedBytes > ReplicaStream.CHANGED_BYTES_URGENT) {
+        if (changedBytes() > ReplicaStream.CHANGED_BYTES_URGENT) {
             transfers.stopWaiting();
         }
         return transfers.isIdle(lastApplied().index(), followerEnds());
@@ -342,6 +338,10 @@ final class PartitionMachine extends GroupMachine {
     /** A component's table, for the questions that its class allows any thread to ask at any time. */
     <T extends ReplicatedTable> T table(TableType<T> type) {
         return state().table(type);
+    }
+
+    long changedBytes() {
+        return state().changedBytes();
     }
 
     // ---- compaction

@@ -362,6 +362,11 @@ public final class PartitionReplica implements Replica {
         return ask(open -> question.applyAsLong(open.table(type)), closed -> closed.number(type, question));
     }
 
+    /** The heap of the rows that wait for a checkpoint. */
+    public long changedBytes() {
+        return ask(PartitionMachine::changedBytes, closed -> 0L);
+    }
+
     ReplicaLifecycle lifecycle() {
         return lifecycle;
     }

@@ -394,6 +394,11 @@ final class PartitionState {
         return bytes;
     }
 
+    /** See {@link ReplicatedTable#changedBytes}. Any thread. */
+    long changedBytes() {
+        return inOrder.stream().mapToLong(ReplicatedTable::changedBytes).sum();
+    }
+
     /** The table of a component. */
     @SuppressWarnings("unchecked") // the loader of each type creates its table
     <T extends ReplicatedTable> T table(TableType<T> type) {

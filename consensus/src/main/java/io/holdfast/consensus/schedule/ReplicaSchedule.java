@@ -95,11 +95,6 @@ public final class ReplicaSchedule extends ReplicaLeadership implements ReplicaC
         }
     }
 
-    /** The heap of the rows that wait for a checkpoint. */
-    public long changedBytes() {
-        return number(ScheduleTable::changedBytes);
-    }
-
     /** Size in bytes of the scheduled records. */
     public long bytes() {
         return number(ScheduleTable::bytes);

@@ -103,7 +103,7 @@ public final class ScheduleTable implements ReplicatedTable {
         return history.heapBytes();
     }
 
-    /** The heap of the rows that wait for a checkpoint. Any thread. */
+    @Override
     public long changedBytes() {
         return history.changedBytes();
     }

@@ -97,7 +97,7 @@ public final class ReplicaStream implements ReplicaComponent {
     }
 
     /** The heap of the rows that wait for a checkpoint. */
-    public long changedBytes() {
+    private long changedBytes() {
         return isStream() && replica.isOpen() ? replica.number(StreamTable.TYPE, StreamTable::changedBytes) : 0;
     }
 

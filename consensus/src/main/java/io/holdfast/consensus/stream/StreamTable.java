@@ -257,7 +257,7 @@ public final class StreamTable implements ReplicatedTable {
         return dueMs;
     }
 
-    /** The heap of the rows that wait for a checkpoint. Any thread. */
+    @Override
     public long changedBytes() {
         return changedBytes;
     }

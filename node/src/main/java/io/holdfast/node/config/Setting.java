@@ -82,6 +82,7 @@ public enum Setting {
     GROUPS_IDLE_EXPIRY("groups.idle-expiry", "0s"),
     TRANSACTIONS_TIMEOUT_MAX("transactions.timeout-max", "15m"),
     TRANSACTIONS_IDS_PER_SHARD("transactions.ids-per-shard", "10000"),
+    TRANSACTIONS_USER_IDS_PER_SHARD("transactions.user-ids-per-shard", "10000000"),
     TRANSACTIONS_IDLE_EXPIRY("transactions.idle-expiry", "168h"),
     SESSIONS_MEMORY("sessions.memory", "96MiB"),
     SESSIONS_BACKLOG_SIZE("sessions.backlog-size", "4GiB"),

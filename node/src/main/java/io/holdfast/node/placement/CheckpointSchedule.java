@@ -14,7 +14,7 @@ final class CheckpointSchedule {
 
     static final int PER_ROUND_MIN = 8;
 
-    /** The heap for the changed rows of all streams and schedules. One that takes more than its share is due. */
+    /** The heap for the changed rows of all replicas. One that takes more than its share is due. */
     static final long CHANGED_BYTES_MAX = 8 << 20;
 
     private static final int SHARES_MAX = 128;

@@ -318,8 +318,7 @@ public final class ReplicaReconciler implements Closeable {
                             config.producers().namedIdleExpiry().toMillis(),
                             config.producers().perPartitionMax());
             replica.group().checkpoint();
-        } else if (checkpoints.holdsTooMuch(
-                replica.stream().changedBytes() + replica.schedule().changedBytes())) {
+        } else if (checkpoints.holdsTooMuch(replica.changedBytes())) {
             replica.group().checkpoint();
         }
     }

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 /** Finds the coordinator of a transactional id, on this or another node. Has the coordinators of this node's replicas. Any thread. */
 final class TransactionCoordinators {
     private static final int ID_CHARACTERS_MAX = 250;
+    private static final int IDS_MAX_IN_SHORTAGE = 500;
 
     private final NodeContext node;
     private final ClusterState state;
@@ -55,6 +57,12 @@ final class TransactionCoordinators {
             throw Refusal.invalid(
                     "use a transactional id of 1 to " + ID_CHARACTERS_MAX + " characters: this one has " + id.length());
         }
+    }
+
+    /** Of one shard. It limits the active ids, and below feature level 5 all ids. */
+    int idsInMemoryMax() {
+        int most = node.config().transactions().idsPerShard();
+        return node.memory().state().isFull(StateKind.TRANSACTIONS) ? Math.min(IDS_MAX_IN_SHORTAGE, most) : most;
     }
 
     List<GroupId> shards() {
@@ -105,7 +113,7 @@ final class TransactionCoordinators {
                 context,
                 request.getTransaction().getId(),
                 (shard, coordinator) -> coordinator
-                        .enlist(request.getTransaction(), request.getEnlist())
+                        .enlist(request.getTransaction(), request.getEnlist(), idsInMemoryMax())
                         .thenApply(stamp ->
                                 EnlistResponse.newBuilder().setStamp(stamp).build()),
                 leader -> TransactionNodeServiceGrpc.newFutureStub(leader).enlist(request));

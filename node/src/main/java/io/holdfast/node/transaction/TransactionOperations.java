@@ -2,7 +2,7 @@ package io.holdfast.node.transaction;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.memory.StateKind;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.EnlistRequest;
 import io.holdfast.internal.v1.TransactionEnlist;
@@ -36,8 +36,6 @@ import java.util.concurrent.TimeUnit;
 /** The operations of TransactionService. Each runs at the coordinator of its id. Any thread. */
 final class TransactionOperations {
     private static final long TIMEOUT_DEFAULT_MS = TimeUnit.SECONDS.toMillis(60);
-
-    private static final int IDS_MAX_IN_SHORTAGE = 500;
 
     private final NodeContext node;
     private final TransactionCoordinators coordinators;
@@ -74,7 +72,7 @@ final class TransactionOperations {
                 context,
                 request.getId(),
                 (shard, coordinator) -> coordinator
-                        .open(caller, terms(shard, timeoutMs))
+                        .open(caller, terms(context, shard, timeoutMs))
                         .thenApply(opened -> OpenTransactionalIdResponse.newBuilder()
                                 .setHeader(node.headers().header())
                                 .setTransaction(opened.next())
@@ -98,21 +96,18 @@ final class TransactionOperations {
         return timeoutMs;
     }
 
-    private TransactionOpen terms(GroupId shard, long timeoutMs) {
-        return TransactionOpen.newBuilder()
+    private TransactionOpen terms(RequestContext context, GroupId shard, long timeoutMs) {
+        TransactionOpen.Builder terms = TransactionOpen.newBuilder()
                 .setTimeoutMs(timeoutMs)
                 .setShard(shard.partition())
-                .setIdsMax(idsMax())
-                .setIdleMs(limits.idleExpiry().toMillis())
-                .setIdleMsIfFull(Math.min(
-                        limits.timeoutMax().toMillis(), limits.idleExpiry().toMillis()))
-                .build();
-    }
-
-    private int idsMax() {
-        return node.memory().state().isFull(StateKind.TRANSACTIONS)
-                ? Math.min(IDS_MAX_IN_SHORTAGE, limits.idsPerShard())
-                : limits.idsPerShard();
+                .setIdleMs(limits.idleExpiry().toMillis());
+        if (node.state().image().supports(FeatureLevel.FIFTH)) {
+            terms.setUser(context.principal().toString()).setUserIdsMax(limits.userIdsPerShard());
+        } else {
+            terms.setIdsMax(coordinators.idsInMemoryMax())
+                    .setIdleMsIfFull(Math.min(limits.timeoutMax().toMillis(), terms.getIdleMs()));
+        }
+        return terms.build();
     }
 
     private CompletableFuture<AddParticipantsResponse> add(RequestContext context, AddParticipantsRequest request) {

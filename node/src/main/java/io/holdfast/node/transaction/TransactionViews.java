@@ -30,6 +30,7 @@ import io.holdfast.v1.TransactionState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists and describes transactional ids, as far as the caller may see them. Any thread. */
@@ -70,6 +71,7 @@ final class TransactionViews {
     CompletableFuture<ListTransactionalIdsResponse> listShard(
             RequestContext context, ListTransactionalIdsRequest request) {
         ListTransactionsRequest page = request.getPage();
+        Set<Long> producers = Set.copyOf(page.getProducerIdsList());
         return coordinators.run(
                 context,
                 GroupId.ofPartition(request.getTopicId(), request.getShard()),
@@ -77,7 +79,10 @@ final class TransactionViews {
                         .list(
                                 page.getPageToken(),
                                 page.getActive(),
-                                id -> maySee(context, ResourceType.RESOURCE_TYPE_PRODUCER, id),
+                                row -> (producers.isEmpty()
+                                                || producers.contains(
+                                                        row.getCurrent().getProducerId()))
+                                        && maySee(context, ResourceType.RESOURCE_TYPE_PRODUCER, row.getId()),
                                 Page.size(page.getPageSize()) + 1)
                         .thenApply(rows -> ListTransactionalIdsResponse.newBuilder()
                                 .addAllTransactions(rows.stream()

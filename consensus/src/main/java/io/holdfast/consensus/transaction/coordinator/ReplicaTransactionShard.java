@@ -3,6 +3,7 @@ package io.holdfast.consensus.transaction.coordinator;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.CommandQueue;
 import io.holdfast.consensus.component.Replica;
+import io.holdfast.consensus.component.TableQuestion;
 import io.holdfast.internal.v1.TransactionAnswer;
 import io.holdfast.internal.v1.TransactionCommand;
 import io.holdfast.internal.v1.TransactionOperation;
@@ -10,7 +11,6 @@ import io.holdfast.internal.v1.TransactionReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the coordinator access to its replica. Operations that arrive while a command is in flight share the next one. Any thread. */
@@ -22,6 +22,7 @@ final class ReplicaTransactionShard implements TransactionShard {
     private static final int COMMAND_BYTES = 16 << 10;
 
     private final Replica replica;
+    private final Executor executor;
     private final CommandQueue<Request, TransactionReply> commands;
 
     private record Request(List<TransactionOperation> operations, CompletableFuture<TransactionAnswer> result)
@@ -29,6 +30,7 @@ final class ReplicaTransactionShard implements TransactionShard {
 
     ReplicaTransactionShard(Replica replica, Executor executor, Timer timer) {
         this.replica = replica;
+        this.executor = executor;
         commands = new CommandQueue<>(
                 LIMIT,
                 TransactionTable.TYPE,
@@ -79,15 +81,15 @@ final class ReplicaTransactionShard implements TransactionShard {
     }
 
     @Override
-    public <T> T ask(Function<TransactionTable, T> question) {
-        return replica.ask(TransactionTable.TYPE, question::apply, hibernated -> {
+    public <T> T ask(TableQuestion<TransactionTable, T> question) {
+        return replica.ask(TransactionTable.TYPE, question, hibernated -> {
             throw replica.notLeader();
         });
     }
 
     @Override
     public CompletableFuture<Void> barrier() {
-        return replica.barrier();
+        return replica.barrier().thenRunAsync(() -> {}, executor);
     }
 
     @Override

@@ -41,6 +41,9 @@ public final class TransactionCoordinator {
     /** So that a command fits into the smallest Raft entry. */
     private static final int ENLIST_BYTES_MAX = 40 << 10;
 
+    /** A list reads so many ids at a time, because the replica applies no entry meanwhile. */
+    private static final int IDS_PER_READ = 1_024;
+
     private final TransactionShard shard;
     private final Participants participants;
     private final Timer timer;
@@ -100,8 +103,10 @@ public final class TransactionCoordinator {
      *
      * <p>If they are enlisted already, this replica answers from its table, which may be old. That is safe: the end of the transaction goes
      * to each enlisted participant, which refuses the stamp from then on.
+     *
+     * @param activeMax no transaction begins while the shard has so many
      */
-    public CompletableFuture<TransactionStamp> enlist(TransactionRef caller, TransactionEnlist enlist) {
+    public CompletableFuture<TransactionStamp> enlist(TransactionRef caller, TransactionEnlist enlist, int activeMax) {
         if (enlist.getParticipantsCount() > TransactionalIdState.PARTICIPANTS_MAX
                 || enlist.getConsumerGroupsCount() > TransactionalIdState.CONSUMER_GROUPS_MAX) {
             throw TransactionErrors.tooManyParticipants();
@@ -111,7 +116,10 @@ public final class TransactionCoordinator {
         }
         TransactionOperation operation = operation(caller).setEnlist(enlist).build();
         TransactionStamp known = shard.ask(table -> {
-            TransactionalIdState id = table.get(caller.getId());
+            TransactionalIdState id = table.getActive(caller.getId());
+            if (id == null && table.activeCount() >= activeMax) {
+                throw TransactionErrors.tooManyActive(activeMax);
+            }
             return id != null && id.hasEnlisted(operation.getCaller(), enlist) ? id.stamp() : null;
         });
         if (known != null) {
@@ -203,7 +211,7 @@ public final class TransactionCoordinator {
 
     /** Carries the decision of the id's transaction to its participants. Completes with whether they have applied it in time. */
     private CompletableFuture<Boolean> ended(String name) {
-        DecisionSender sender = shard.ask(table -> sender(table.get(name)));
+        DecisionSender sender = shard.ask(table -> sender(table.getActive(name)));
         if (sender == null) {
             return CompletableFuture.completedFuture(true);
         }
@@ -235,7 +243,7 @@ public final class TransactionCoordinator {
         List<DecisionSender> unfinished = new ArrayList<>();
         List<TransactionOperation> due = new ArrayList<>();
         shard.ask(table -> {
-            senders.keySet().removeIf(name -> sender(table.get(name)) == null);
+            senders.keySet().removeIf(name -> sender(table.getActive(name)) == null);
             Set<Long> open = new HashSet<>();
             for (TransactionalIdState id : table.active()) {
                 DecisionSender sender = sender(id);
@@ -282,14 +290,27 @@ public final class TransactionCoordinator {
 
     /** Completes with the first rows that pass a test, in the order of their ids, as of now. */
     public CompletableFuture<List<TransactionalIdRow>> list(
-            String afterId, boolean onlyActive, Predicate<String> isShown, int limit) {
-        return shard.barrier()
-                .thenApply(ok -> shard.ask(table -> table.after(afterId, onlyActive).stream()
-                        .filter(id -> isShown.test(id.id()))
-                        .map(this::view)
-                        .filter(row -> row.hasActive() || !onlyActive)
-                        .limit(limit)
-                        .toList()));
+            String afterId, boolean onlyActive, Predicate<TransactionalIdRow> isShown, int limit) {
+        return shard.barrier().thenApply(ok -> {
+            List<TransactionalIdRow> shown = new ArrayList<>();
+            List<TransactionalIdRow> read = read(afterId, onlyActive);
+            while (true) {
+                read.stream()
+                        .filter(row -> (row.hasActive() || !onlyActive) && isShown.test(row))
+                        .limit(limit - shown.size())
+                        .forEach(shown::add);
+                if (shown.size() == limit || read.size() < IDS_PER_READ) {
+                    return shown;
+                }
+                read = read(read.get(IDS_PER_READ - 1).getId(), onlyActive);
+            }
+        });
+    }
+
+    private List<TransactionalIdRow> read(String afterId, boolean onlyActive) {
+        return shard.ask(table -> table.after(afterId, onlyActive, IDS_PER_READ).stream()
+                .map(this::view)
+                .toList());
     }
 
     /** An id whose finish is not written yet is shown as idle. */

@@ -2,6 +2,7 @@ package io.holdfast.consensus.transaction.coordinator;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TransactionAnswer;
+import io.holdfast.internal.v1.TransactionOpen;
 import io.holdfast.internal.v1.TransactionOperation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
@@ -38,9 +39,7 @@ public final class TransactionErrors {
                                 ? "add the partition or group first: it is not part of an open transaction of " + id
                                 : "use the next transaction of " + id + ": this one is not open");
             case TRANSACTION_VERDICT_TOO_MANY_PARTICIPANTS -> tooManyParticipants();
-            case TRANSACTION_VERDICT_TOO_MANY_IDS ->
-                Refusal.invalid("reuse transactional ids, or raise transactions.ids-per-shard: the shard of " + id
-                        + " has " + operation.getOpen().getIdsMax() + " ids that were used recently");
+            case TRANSACTION_VERDICT_TOO_MANY_IDS -> tooManyIds(id, operation.getOpen());
             case TRANSACTION_VERDICT_BUSY, TRANSACTION_VERDICT_UNSPECIFIED, UNRECOGNIZED ->
                 Refusal.later(
                         ErrorReason.ERROR_REASON_UNAVAILABLE,
@@ -52,6 +51,23 @@ public final class TransactionErrors {
             return answer;
         }
         throw operation.hasCommit() ? withResult(refusal, answer.getCommitted()) : refusal;
+    }
+
+    private static Refusal tooManyIds(String id, TransactionOpen open) {
+        return Refusal.invalid(
+                open.getUser().isEmpty()
+                        ? "reuse transactional ids, or raise transactions.ids-per-shard: the shard of " + id + " has "
+                                + open.getIdsMax() + " ids that were used recently"
+                        : "reuse transactional ids, or raise transactions.user-ids-per-shard: you have "
+                                + open.getUserIdsMax() + " ids in the shard of " + id);
+    }
+
+    static Refusal tooManyActive(int activeMax) {
+        return Refusal.later(
+                ErrorReason.ERROR_REASON_OVERLOADED,
+                "try again in a moment, or raise transactions.ids-per-shard: the shard has " + activeMax
+                        + " active transactions",
+                Duration.ofMillis(100));
     }
 
     private static Refusal withResult(Refusal refusal, WriteOutcome committed) {

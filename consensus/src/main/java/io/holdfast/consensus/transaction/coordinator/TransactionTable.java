@@ -27,18 +27,25 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The transactional ids of a shard. Replicated state: only the apply thread changes it, and checkpoints store a row for each id. The table
- * of any other partition stays empty. Not thread-safe, apart from {@link #activeCount}.
+ * of any other partition stays empty. Not thread-safe, apart from {@link #activeCount} and {@link #changedBytes}.
+ *
+ * <p>From feature level 5 on, memory holds the active ids and those that were used last. The others are {@link ArchivedIds}, and return with
+ * their next operation.
  */
 public final class TransactionTable implements ReplicatedTable, TransactionalIdState.Counters {
     public static final TableType<TransactionTable> TYPE = new TableType<>(7, TransactionTable::load);
 
     private static final int ID_HEAP_BYTES = 700;
 
-    /** A new id removes at most this many unused ones, so that no entry takes long. */
+    /** Replicas apply it, so a change needs a feature level. */
+    static final int IDLE_IN_MEMORY_MAX = 1_000;
+
+    /** An operation removes or archives at most this many unused ids, so that no entry takes long. */
     private static final int REMOVALS_MAX = 16;
 
     /** A shard has 44 bits for its producers. */
@@ -51,10 +58,19 @@ public final class TransactionTable implements ReplicatedTable, TransactionalIdS
     /** Ids that changed since the last checkpoint. */
     private final Set<String> dirty = new HashSet<>();
 
+    private final ArchivedIds archived;
+
+    private boolean archives;
+    private long recoveredProducers;
     private long producersIssued;
     private long transactionsBegun;
     private boolean isHeadDirty;
     private volatile int activeCount;
+    private volatile long changedBytes;
+
+    TransactionTable(ComponentRows rows) {
+        archived = new ArchivedIds(rows);
+    }
 
     @Override
     public TransactionReply apply(ByteString command, AppliedEntry entry) throws IOException {
@@ -67,7 +83,23 @@ public final class TransactionTable implements ReplicatedTable, TransactionalIdS
     }
 
     TransactionAnswer apply(TransactionOperation operation, long nowMs) throws IOException {
+        if (!archives && !operation.getOpen().getUser().isEmpty()) {
+            archives = true;
+            isHeadDirty = true;
+        }
+        TransactionAnswer answer = decide(operation, nowMs);
+        if (archives) {
+            archiveOldest();
+            changedBytes = archived.changedBytes();
+        }
+        return answer;
+    }
+
+    private TransactionAnswer decide(TransactionOperation operation, long nowMs) throws IOException {
         TransactionalIdState id = ids.get(operation.getId());
+        if (id == null && archives) {
+            id = unarchive(operation.getId());
+        }
         if (id == null) {
             return operation.hasOpen() ? create(operation.getId(), operation.getOpen(), nowMs) : notFound(operation);
         }
@@ -91,41 +123,78 @@ public final class TransactionTable implements ReplicatedTable, TransactionalIdS
         return answer;
     }
 
-    private TransactionAnswer create(String name, TransactionOpen open, long nowMs) {
-        for (int i = 0; i < REMOVALS_MAX && !idle.isEmpty(); i++) {
-            long keptMs = ids.size() >= open.getIdsMax() ? open.getIdleMsIfFull() : open.getIdleMs();
-            if (nowMs - idle.first().useMs() <= keptMs) {
-                break;
-            }
-            remove(idle.first());
-        }
-        if (ids.size() >= open.getIdsMax()) {
+    private TransactionAnswer create(String name, TransactionOpen open, long nowMs) throws IOException {
+        removeUnused(open, nowMs);
+        boolean isFull = archives
+                ? !open.getUser().isEmpty() && archived.idsOf(open.getUser()) >= open.getUserIdsMax()
+                : ids.size() >= open.getIdsMax();
+        if (isFull) {
             return TransactionAnswer.newBuilder()
                     .setVerdict(TransactionVerdict.TRANSACTION_VERDICT_TOO_MANY_IDS)
                     .build();
         }
         long producerId = ProducerIdSpace.transactional(open.getShard(), ++producersIssued);
-        TransactionalIdState id = TransactionalIdState.created(name, producerId, open.getTimeoutMs(), this);
+        TransactionalIdState id = TransactionalIdState.created(name, producerId, open, this);
         id.use(nowMs);
         add(id);
         dirty.add(name);
+        archived.count(open.getUser(), 1);
         return id.done();
+    }
+
+    private void removeUnused(TransactionOpen open, long nowMs) throws IOException {
+        for (int i = 0; i < REMOVALS_MAX && !idle.isEmpty(); i++) {
+            long keptMs = !archives && ids.size() >= open.getIdsMax() ? open.getIdleMsIfFull() : open.getIdleMs();
+            if (nowMs - idle.first().useMs() <= keptMs) {
+                break;
+            }
+            archived.count(idle.first().row().getUser(), -1);
+            remove(idle.first());
+        }
+        if (archives) {
+            for (TransactionalIdRow row : archived.removeUsedBefore(nowMs - open.getIdleMs(), REMOVALS_MAX)) {
+                archived.count(row.getUser(), -1);
+            }
+        }
+    }
+
+    private void archiveOldest() throws IOException {
+        for (int i = 0; i < REMOVALS_MAX && idle.size() > IDLE_IN_MEMORY_MAX; i++) {
+            archived.add(idle.first().row());
+            remove(idle.first());
+        }
+    }
+
+    private @Nullable TransactionalIdState unarchive(String name) throws IOException {
+        TransactionalIdRow row = archived.remove(name);
+        if (row == null) {
+            return null;
+        }
+        TransactionalIdState id = new TransactionalIdState(row, this);
+        if (isAmongFirst(recoveredProducers, row.getFirstProducerId())) {
+            id.recovered();
+        }
+        return id;
     }
 
     /** If the shard has issued the producer id, it may have committed the transaction and removed the id since. */
     private TransactionAnswer notFound(TransactionOperation operation) {
         long producerId = operation.getCaller().getProducerId();
-        boolean wasIssued = ProducerIdSpace.isTransactional(producerId)
-                && producerId <= ProducerIdSpace.transactional(ProducerIdSpace.shardOf(producerId), producersIssued);
+        boolean wasIssued = ProducerIdSpace.isTransactional(producerId) && isAmongFirst(producersIssued, producerId);
         return TransactionAnswer.newBuilder()
                 .setVerdict(TransactionVerdict.TRANSACTION_VERDICT_NOT_FOUND)
                 .setCommitted(wasIssued ? WriteOutcome.WRITE_OUTCOME_UNKNOWN : WriteOutcome.WRITE_OUTCOME_NOT_APPLIED)
                 .build();
     }
 
+    private static boolean isAmongFirst(long producers, long producerId) {
+        return producerId <= ProducerIdSpace.transactional(ProducerIdSpace.shardOf(producerId), producers);
+    }
+
     @Override
     public void recovered(Recovery recovery, long nowMs) {
         producersIssued = recovery.ahead(producersIssued, SKIPPED_PRODUCERS);
+        recoveredProducers = archives ? producersIssued : 0;
         transactionsBegun = recovery.ahead(transactionsBegun);
         isHeadDirty = true;
         for (TransactionalIdState id : List.copyOf(ids.values())) {
@@ -169,14 +238,29 @@ public final class TransactionTable implements ReplicatedTable, TransactionalIdS
         return activeCount;
     }
 
+    /** Null unless the id has a transaction that is open or ending. */
     @Nullable
-    TransactionalIdState get(String id) {
-        return ids.get(id);
+    TransactionalIdState getActive(String id) {
+        return active.get(id);
     }
 
-    /** In the order of their names. */
-    Collection<TransactionalIdState> after(String id, boolean onlyActive) {
-        return (onlyActive ? active : ids).tailMap(id, false).values();
+    /** Can read the disk. */
+    @Nullable
+    TransactionalIdState get(String id) throws IOException {
+        TransactionalIdRow row = archives ? archived.get(id) : null;
+        return row == null ? ids.get(id) : new TransactionalIdState(row, this);
+    }
+
+    /** The first ids after one, in the order of their names. Can read the disk. */
+    List<TransactionalIdState> after(String id, boolean onlyActive, int max) throws IOException {
+        List<TransactionalIdRow> onDisk = onlyActive || !archives ? List.of() : archived.after(id, max);
+        return Stream.concat(
+                        (onlyActive ? active : ids)
+                                .tailMap(id, false).values().stream().limit(max),
+                        onDisk.stream().map(row -> new TransactionalIdState(row, this)))
+                .sorted(Comparator.comparing(TransactionalIdState::id))
+                .limit(max)
+                .toList();
     }
 
     Collection<TransactionalIdState> active() {
@@ -186,20 +270,29 @@ public final class TransactionTable implements ReplicatedTable, TransactionalIdS
     // ---- checkpoints
 
     private static TransactionTable load(ComponentRows rows) throws IOException {
-        TransactionTable table = new TransactionTable();
+        TransactionTable table = new TransactionTable(rows);
         byte[] head = rows.get(rows.headKey());
         if (head != null) {
             TransactionTableRow counters = TransactionTableRow.parseFrom(head);
             table.producersIssued = counters.getProducersIssued();
             table.transactionsBegun = counters.getTransactionsBegun();
-            rows.readAll(
-                    (key, value) -> table.add(new TransactionalIdState(TransactionalIdRow.parseFrom(value), table)));
+            table.archives = counters.getArchives();
+            table.recoveredProducers = counters.getRecoveredProducers();
+            rows.scan(rows.headKey(), rows.key(1).array(), (key, value) -> {
+                boolean isInMemory = Byte.toUnsignedInt(key.get()) < ArchivedIds.FIRST_KEY_BYTE;
+                if (isInMemory) {
+                    table.add(new TransactionalIdState(TransactionalIdRow.parseFrom(value), table));
+                }
+                return isInMemory;
+            });
         }
         return table;
     }
 
     @Override
     public void store(ComponentRows rows, Update checkpoint) {
+        archived.store(checkpoint);
+        changedBytes = 0;
         if (dirty.isEmpty() && !isHeadDirty) {
             return;
         }
@@ -210,6 +303,8 @@ public final class TransactionTable implements ReplicatedTable, TransactionalIdS
                 TransactionTableRow.newBuilder()
                         .setProducersIssued(producersIssued)
                         .setTransactionsBegun(transactionsBegun)
+                        .setArchives(archives)
+                        .setRecoveredProducers(recoveredProducers)
                         .build());
         for (String name : dirty) {
             TransactionalIdState id = ids.get(name);
@@ -219,8 +314,19 @@ public final class TransactionTable implements ReplicatedTable, TransactionalIdS
     }
 
     @Override
+    public void checkpointStored() {
+        archived.checkpointStored();
+    }
+
+    @Override
+    public long changedBytes() {
+        return changedBytes;
+    }
+
+    @Override
     public long heapBytes() {
         return (long) ids.size() * ID_HEAP_BYTES
+                + archived.heapBytes()
                 + active.values().stream()
                         .mapToLong(TransactionalIdState::participantBytes)
                         .sum();

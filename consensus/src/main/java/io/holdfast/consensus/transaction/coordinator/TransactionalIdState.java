@@ -19,6 +19,7 @@ import io.holdfast.internal.v1.Participant;
 import io.holdfast.internal.v1.ProducerEpoch;
 import io.holdfast.internal.v1.TransactionAnswer;
 import io.holdfast.internal.v1.TransactionEnlist;
+import io.holdfast.internal.v1.TransactionOpen;
 import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.internal.v1.TransactionVerdict;
 import io.holdfast.internal.v1.TransactionalIdRow;
@@ -82,13 +83,14 @@ final class TransactionalIdState {
         }
     }
 
-    static TransactionalIdState created(String id, long producerId, long timeoutMs, Counters numbers) {
+    static TransactionalIdState created(String id, long producerId, TransactionOpen open, Counters numbers) {
         ProducerEpoch first =
                 ProducerEpoch.newBuilder().setProducerId(producerId).build();
         return new TransactionalIdState(
                 TransactionalIdRow.newBuilder()
                         .setId(id)
-                        .setTimeoutMs(timeoutMs)
+                        .setUser(open.getUser())
+                        .setTimeoutMs(open.getTimeoutMs())
                         .setFirstProducerId(producerId)
                         .setCurrent(first)
                         .setTakenOver(first)

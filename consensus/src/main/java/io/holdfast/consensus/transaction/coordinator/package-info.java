@@ -5,7 +5,8 @@
  * coordinator decides, and each participant applies the end.
  *
  * <p>The system topic {@code __holdfast-transactions} has 8 shards, and the hash of a transactional id selects one.
- * {@code TransactionTable} has a row for each id, and {@code TransactionalIdState} has its rules.
+ * {@code TransactionTable} has a row for each id, and {@code TransactionalIdState} has its rules. Flink takes a new id for each
+ * checkpoint, so most idle ids are only on disk ({@code ArchivedIds}).
  *
  * <p>Requests are decided when they are applied, not when they are proposed. So a former leader can do no harm, and a new one needs no
  * recovery step. The entry that takes a transaction out of OPEN is the decision. {@code TransactionCoordinator} then sends the end to each

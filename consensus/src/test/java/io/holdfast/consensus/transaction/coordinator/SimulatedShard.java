@@ -1,6 +1,10 @@
 package io.holdfast.consensus.transaction.coordinator;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.component.ComponentRows;
+import io.holdfast.consensus.component.TableQuestion;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.internal.v1.ProducerEpoch;
 import io.holdfast.internal.v1.TransactionAnswer;
 import io.holdfast.internal.v1.TransactionOperation;
 import io.holdfast.v1.WriteOutcome;
@@ -10,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Three replicas of a shard, each with its table and its coordinator. Followers lag, and a former leader may not know that it is one. */
@@ -66,8 +69,13 @@ final class SimulatedShard {
         return leader.table;
     }
 
+    ProducerEpoch current(String id) {
+        return leader.ask(table -> table.get(id).row().getCurrent());
+    }
+
     private final class Member implements TransactionShard {
-        final TransactionTable table = new TransactionTable();
+        final TransactionTable table = new TransactionTable(
+                new ComponentRows(null, GroupId.ofPartition(1, 0), 0, TransactionTable.TYPE)); // archives nothing
         final TransactionCoordinator coordinator;
         int applied;
 
@@ -118,8 +126,12 @@ final class SimulatedShard {
         }
 
         @Override
-        public <T> T ask(Function<TransactionTable, T> question) {
-            return question.apply(table);
+        public <T> T ask(TableQuestion<TransactionTable, T> question) {
+            try {
+                return question.of(table);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.holdfast.consensus.transaction.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.Participant;
 import io.holdfast.internal.v1.TransactionEnlist;
 import io.holdfast.internal.v1.TransactionOpen;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,7 +40,7 @@ class TransactionCoordinatorTest {
                 .build();
         shard.coordinator()
                 .open(TransactionRef.newBuilder().setId(id).build(), terms)
-                .thenCompose(opened -> shard.coordinator().enlist(opened.next(), enlist));
+                .thenCompose(opened -> shard.coordinator().enlist(opened.next(), enlist, 1));
 
         while (network.nowMs() < 2 * TIMEOUT_MS) {
             network.step();
@@ -45,6 +48,32 @@ class TransactionCoordinatorTest {
 
         assertThat(endedAtMs).hasSize(1);
         assertThat(endedAtMs.get(0)).isBetween(dueMs, dueMs + 500);
+    }
+
+    @Test
+    void shouldLetATransactionWaitWhileTooManyAreActive() {
+        network.heal();
+        TransactionCoordinator coordinator = shard.coordinator();
+        TransactionOpen terms = TransactionOpen.newBuilder()
+                .setTimeoutMs(TIMEOUT_MS)
+                .setIdsMax(2)
+                .setIdleMs(TIMEOUT_MS)
+                .build();
+        TransactionRef first = await(
+                        coordinator.open(TransactionRef.newBuilder().setId("a").build(), terms))
+                .next();
+        TransactionRef second = await(
+                        coordinator.open(TransactionRef.newBuilder().setId("b").build(), terms))
+                .next();
+        TransactionEnlist.Builder enlist =
+                TransactionEnlist.newBuilder().addParticipants(Participant.getDefaultInstance());
+        await(coordinator.enlist(first, enlist.build(), 1));
+
+        assertThatThrownBy(() -> await(coordinator.enlist(second, enlist.build(), 1)))
+                .isInstanceOfSatisfying(
+                        Refusal.class,
+                        refusal -> assertThat(refusal.isTemporary()).isTrue());
+        await(coordinator.enlist(first, enlist.addConsumerGroups("g").build(), 1));
     }
 
     @ParameterizedTest
@@ -62,7 +91,7 @@ class TransactionCoordinatorTest {
         TransactionRef caller = await(coordinator.open(
                         TransactionRef.newBuilder().setId("waits").build(), terms))
                 .next();
-        await(coordinator.enlist(caller, enlist));
+        await(coordinator.enlist(caller, enlist, 1));
         long before = await(coordinator.pauseCommits(1, Duration.ofMillis(limitMs)));
 
         CompletableFuture<?> commit = coordinator.end(caller, true);

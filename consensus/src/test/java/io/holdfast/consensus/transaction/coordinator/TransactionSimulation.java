@@ -92,8 +92,7 @@ final class TransactionSimulation {
         if (bug == Bug.END_WITHOUT_EPOCH_CHECK) {
             shard.tampering = operation -> operation.hasCommit()
                     ? operation.toBuilder()
-                            .setCaller(
-                                    shard.table().get(operation.getId()).row().getCurrent())
+                            .setCaller(shard.current(operation.getId()))
                             .build()
                     : operation;
         }
@@ -185,7 +184,7 @@ final class TransactionSimulation {
                 .addParticipants(Participant.newBuilder().setPartition(enlisted))
                 .setOnlyVerify(onlyVerify)
                 .build();
-        return network.call(() -> shard.coordinator().enlist(work.transaction, enlist));
+        return network.call(() -> shard.coordinator().enlist(work.transaction, enlist, Integer.MAX_VALUE));
     }
 
     private CompletableFuture<Void> store(Work work, int participant, TransactionStamp stamp) {

@@ -9,6 +9,7 @@ import static io.holdfast.internal.v1.TransactionVerdict.TRANSACTION_VERDICT_TOO
 import static io.holdfast.internal.v1.TransactionVerdict.TRANSACTION_VERDICT_TOO_MANY_PARTICIPANTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.build.Seeds;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.component.Recovery;
 import io.holdfast.consensus.partition.TableReplica;
@@ -25,7 +26,10 @@ import io.holdfast.storage.state.StateTables;
 import io.holdfast.v1.WriteOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,7 +183,7 @@ class TransactionTableTest {
         assertThat(open("new").getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
 
         restart();
-        assertThat(replica.table().after("", false))
+        assertThat(replica.table().after("", false, 10))
                 .extracting(TransactionalIdState::id)
                 .containsExactly("a", "new", "newer");
     }
@@ -201,12 +205,99 @@ class TransactionTableTest {
         assertThat(afterwards.getCommitted()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
     }
 
+    @Test
+    void shouldKeepAnIdleIdWithBoundedHeapWhileOthersComeAndGo() throws IOException {
+        ProducerEpoch quiet = openAs("anna", "a", 1).getNext();
+        for (int i = 0; i < 20_000; i++) {
+            nowMs = i / 4;
+            assertThat(openAs("bert", "sink-" + i, 20_000).getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
+        }
+        assertThat(replica.table().changedBytes()).isPositive();
+        restart();
+
+        assertThat(replica.table().heapBytes()).isLessThan(1 << 20);
+        assertThat(openAs("bert", "more", 20_000).getVerdict()).isEqualTo(TRANSACTION_VERDICT_TOO_MANY_IDS);
+        assertThat(openAs("bert", "sink-0", 20_000).getNext().getEpoch()).isOne();
+        assertThat(openAs("carl", "other", 20_000).getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
+        assertThat(enlist(quiet, 0, 1).getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
+
+        nowMs = 10_001;
+        assertThat(openAs("bert", "more", 20_000).getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
+        assertThat(id("sink-3")).as("has expired").isNull();
+        assertThat(id("sink-4")).isNotNull();
+    }
+
+    @Test
+    void shouldFenceAnArchivedIdOnceAfterARecovery() throws IOException {
+        ProducerEpoch before = openAs("anna", "a", 1).getNext();
+        archiveAll();
+        replica.table().recovered(new Recovery(1), nowMs);
+        restart();
+
+        TransactionAnswer commit = apply(by(before).setCommit(true));
+        assertThat(commit.getVerdict()).isEqualTo(TRANSACTION_VERDICT_FENCED);
+        assertThat(commit.getCommitted()).isEqualTo(WriteOutcome.WRITE_OUTCOME_UNKNOWN);
+
+        ProducerEpoch after = openAs("anna", "a", 1).getNext();
+        archiveAll();
+        assertThat(enlist(after, 0, 1).getVerdict()).isEqualTo(TRANSACTION_VERDICT_DONE);
+    }
+
+    @Test
+    void shouldAnswerAlikeWheneverAReplicaTakesCheckpoints() throws IOException {
+        for (long seed : Seeds.many(1)) {
+            Random random = new Random(seed);
+            TableReplica<TransactionTable> never =
+                    new TableReplica<>(tables, GroupId.ofPartition(2 * seed + 2, 5), TransactionTable.TYPE);
+            replica = new TableReplica<>(tables, GroupId.ofPartition(2 * seed + 3, 5), TransactionTable.TYPE);
+            for (int i = 0; i < 12_000; i++) {
+                nowMs += random.nextInt(6);
+                String name = List.of("a", "\uFFFD", "\uD83D\uDE00").get(random.nextInt(3)) + random.nextInt(2_000);
+                TransactionOperation open = of(name).setOpen(
+                                TERMS.toBuilder().setUser("anna").setUserIdsMax(2_700))
+                        .build();
+                assertThat(replica.table().apply(open, nowMs))
+                        .as("seed %d", seed)
+                        .isEqualTo(never.table().apply(open, nowMs));
+                if (random.nextInt(500) == 0) {
+                    restart();
+                }
+            }
+            assertThat(names(replica.table()))
+                    .hasSizeGreaterThan(2_000)
+                    .isSorted()
+                    .doesNotHaveDuplicates()
+                    .isEqualTo(names(never.table()));
+        }
+    }
+
+    private static List<String> names(TransactionTable table) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (List<TransactionalIdState> page = table.after("", false, 100);
+                !page.isEmpty();
+                page = table.after(names.get(names.size() - 1), false, 100)) {
+            page.forEach(id -> names.add(id.id()));
+        }
+        return names;
+    }
+
+    private void archiveAll() throws IOException {
+        nowMs++;
+        for (int i = 0; i < TransactionTable.IDLE_IN_MEMORY_MAX; i++) {
+            openAs("bert", "sink-" + i, 20_000);
+        }
+    }
+
+    private TransactionAnswer openAs(String user, String id, int idsMax) throws IOException {
+        return apply(of(id).setOpen(TERMS.toBuilder().setUser(user).setUserIdsMax(idsMax)));
+    }
+
     private void restart() throws IOException {
         replica.checkpoint(1, 0);
         replica.restart();
     }
 
-    private TransactionalIdState id(String name) {
+    private TransactionalIdState id(String name) throws IOException {
         return replica.table().get(name);
     }
 

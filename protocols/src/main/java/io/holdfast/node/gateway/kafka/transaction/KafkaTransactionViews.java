@@ -44,6 +44,9 @@ public final class KafkaTransactionViews {
     private static final Set<String> OTHER_STATES =
             Set.of("Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence", "Dead");
 
+    /** The answer has no pages, and is built in the heap. */
+    private static final int LISTED_MAX = 250_000;
+
     private final GatewayContext gateway;
     private final GatewayOperations operations;
 
@@ -123,10 +126,12 @@ public final class KafkaTransactionViews {
                 .setUnknownStateFilters(new ArrayList<>(request.stateFilters().stream()
                         .filter(state -> !IDLE_STATES.contains(state) && !OTHER_STATES.contains(state))
                         .toList()));
-        boolean onlyActive =
-                !request.stateFilters().isEmpty() && Collections.disjoint(IDLE_STATES, request.stateFilters());
-        ListTransactionsRequest first =
-                ListTransactionsRequest.newBuilder().setActive(onlyActive).build();
+        boolean onlyActive = request.durationFilter() >= 0
+                || (!request.stateFilters().isEmpty() && Collections.disjoint(IDLE_STATES, request.stateFilters()));
+        ListTransactionsRequest first = ListTransactionsRequest.newBuilder()
+                .setActive(onlyActive)
+                .addAllProducerIds(request.producerIdFilters())
+                .build();
         return addPages(context, first, filter(request, expression), response)
                 .exceptionally(failure -> new ListTransactionsResponseData()
                         .setErrorCode(KafkaErrors.ofCoordinator(failure, KafkaErrors.COORDINATOR_LOAD_IN_PROGRESS)));
@@ -173,6 +178,10 @@ public final class KafkaTransactionViews {
                                             .setProducerId(one.getProducerId())
                                             .setTransactionState(state(one)))
                                     .forEach(response.transactionStates()::add);
+                            if (response.transactionStates().size() > LISTED_MAX) {
+                                return CompletableFuture.completedFuture(
+                                        new ListTransactionsResponseData().setErrorCode(KafkaErrors.POLICY_VIOLATION));
+                            }
                             ListTransactionsRequest next = request.toBuilder()
                                     .setPageToken(page.getNextPageToken())
                                     .build();
