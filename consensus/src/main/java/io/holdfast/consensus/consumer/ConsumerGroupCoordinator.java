@@ -9,6 +9,7 @@ import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.ConsumerGroupCreate;
 import io.holdfast.internal.v1.ConsumerGroupDelete;
+import io.holdfast.internal.v1.ConsumerGroupGeneration;
 import io.holdfast.internal.v1.ConsumerGroupInterest;
 import io.holdfast.internal.v1.ConsumerGroupLeave;
 import io.holdfast.internal.v1.ConsumerGroupLocks;
@@ -16,6 +17,7 @@ import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupResult;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupStage;
+import io.holdfast.internal.v1.GenerationRow;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.PartitionLock;
@@ -262,6 +264,36 @@ public final class ConsumerGroupCoordinator {
                 });
     }
 
+    /**
+     * Stores the members that assign partitions among themselves. Needs feature level 5.
+     *
+     * @param term in which the caller has read the group's generation. The call fails in any other
+     * @param config for the group, if it does not exist
+     */
+    public CompletableFuture<Void> changeGeneration(
+            String group, GenerationRow row, long term, ConsumerGroupConfig config) {
+        return commands.change(table -> {
+                    if (table.state(group) == null && row.getMembersCount() > 0) {
+                        checkRoom(table);
+                    }
+                    return GroupCommands.operation(group)
+                            .setGeneration(ConsumerGroupGeneration.newBuilder()
+                                    .setRow(row)
+                                    .setTerm(term)
+                                    .setCreate(creation(config)))
+                            .build();
+                })
+                .thenAccept(result -> {
+                    if (result.getOtherTerm()) {
+                        throw shard.notLeader();
+                    }
+                });
+    }
+
+    private ConsumerGroupCreate.Builder creation(ConsumerGroupConfig config) {
+        return ConsumerGroupCreate.newBuilder().setConfig(config).setNextTopicId(topics.nextTopicId());
+    }
+
     // ---- requests of operators
 
     /** @return false if the group already exists */
@@ -271,9 +303,7 @@ public final class ConsumerGroupCoordinator {
                         checkRoom(table);
                     }
                     return GroupCommands.operation(group)
-                            .setCreate(ConsumerGroupCreate.newBuilder()
-                                    .setConfig(config)
-                                    .setNextTopicId(topics.nextTopicId()))
+                            .setCreate(creation(config))
                             .build();
                 })
                 .thenApply(result -> !result.getExists());

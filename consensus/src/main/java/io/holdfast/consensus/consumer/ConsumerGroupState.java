@@ -13,6 +13,7 @@ import io.holdfast.internal.v1.ConsumerGroupRow;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupStage;
 import io.holdfast.internal.v1.ConsumerGroupTopics;
+import io.holdfast.internal.v1.GenerationRow;
 import io.holdfast.internal.v1.MemberShare;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
@@ -58,6 +59,9 @@ final class ConsumerGroupState {
 
     private final PartitionLocks locks = new PartitionLocks();
 
+    private @Nullable GenerationRow generation;
+    private boolean isOnlyForGeneration;
+
     private long version;
     private long epoch;
     private long targetEpoch;
@@ -86,6 +90,8 @@ final class ConsumerGroupState {
         });
         state.interest.addAll(row.getInterestTopicIdsList());
         row.getLocksList().forEach(state.locks::put);
+        state.generation = row.hasGeneration() ? row.getGeneration() : null;
+        state.isOnlyForGeneration = row.getOnlyForGeneration();
         state.version = row.getVersion();
         state.epoch = row.getEpoch();
         state.targetEpoch = row.getTargetEpoch();
@@ -93,8 +99,12 @@ final class ConsumerGroupState {
     }
 
     ConsumerGroupRow row() {
-        return ConsumerGroupRow.newBuilder()
-                .setName(name)
+        ConsumerGroupRow.Builder row = ConsumerGroupRow.newBuilder();
+        if (generation != null) {
+            row.setGeneration(generation);
+        }
+        return row.setName(name)
+                .setOnlyForGeneration(isOnlyForGeneration)
                 .setConfig(config)
                 .setCreatedMs(createdMs)
                 .setFirstLaterTopicId(firstLaterTopicId)
@@ -146,6 +156,12 @@ final class ConsumerGroupState {
 
     PartitionLocks locks() {
         return locks;
+    }
+
+    /** The members that assign partitions among themselves; null if there are none. */
+    @Nullable
+    GenerationRow generation() {
+        return generation;
     }
 
     Collection<Ownership> partitions() {
@@ -275,10 +291,28 @@ final class ConsumerGroupState {
         version = laterVersion;
         epoch++;
         members.clear();
+        generation = null;
         for (Ownership partition : partitions.values()) {
             partition.free();
             partition.aim(null);
         }
+    }
+
+    /** @param isNew whether the group was created for this generation */
+    void changeGeneration(GenerationRow row, boolean isNew) {
+        version++;
+        generation = row.getMembersCount() == 0 ? null : row;
+        isOnlyForGeneration |= isNew;
+    }
+
+    /** Whether the group was created for a generation that has ended, and has left nothing to keep. */
+    boolean hasEnded() {
+        return isOnlyForGeneration
+                && generation == null
+                && members.isEmpty()
+                && partitions.isEmpty()
+                && interest.isEmpty()
+                && locks.all().isEmpty();
     }
 
     // ---- topics and targets

@@ -10,6 +10,8 @@ import io.holdfast.consensus.component.ReplicatedTable;
 import io.holdfast.consensus.component.TableType;
 import io.holdfast.internal.v1.ConsumerGroupCommand;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
+import io.holdfast.internal.v1.ConsumerGroupCreate;
+import io.holdfast.internal.v1.ConsumerGroupGeneration;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
 import io.holdfast.internal.v1.ConsumerGroupReply;
 import io.holdfast.internal.v1.ConsumerGroupResult;
@@ -69,11 +71,16 @@ public final class ConsumerGroupTable implements ReplicatedTable {
         ConsumerGroupState state = states.get(name);
         if (operation.hasCreate()) {
             if (state == null) {
-                states.put(name, new ConsumerGroupState(name, operation.getCreate(), deletedVersion, entry.nowMs()));
-                size = states.size();
-                changed(name);
+                create(name, operation.getCreate(), entry);
             }
             return result.setExists(state != null).build();
+        }
+        if (operation.hasGeneration()) {
+            boolean isCurrent = operation.getGeneration().getTerm() == entry.term();
+            if (isCurrent) {
+                changeGeneration(name, operation.getGeneration(), entry);
+            }
+            return result.setOtherTerm(!isCurrent).build();
         }
         if (state == null) {
             return result.setUnknownGroup(true).build();
@@ -105,9 +112,7 @@ public final class ConsumerGroupTable implements ReplicatedTable {
             case SEEK -> state.seek(operation.getSeek());
             case DELETE -> {
                 if (state.members().isEmpty()) {
-                    deletedVersion = Math.max(deletedVersion, state.version());
-                    states.remove(name);
-                    size = states.size();
+                    delete(state);
                 } else {
                     result.setHasMembers(true);
                 }
@@ -115,6 +120,30 @@ public final class ConsumerGroupTable implements ReplicatedTable {
             default -> throw new IllegalArgumentException("the operation is from a newer Holdfast version");
         }
         return result.build();
+    }
+
+    private ConsumerGroupState create(String name, ConsumerGroupCreate create, AppliedEntry entry) {
+        ConsumerGroupState state = new ConsumerGroupState(name, create, deletedVersion, entry.nowMs());
+        states.put(name, state);
+        size = states.size();
+        changed(name);
+        return state;
+    }
+
+    private void delete(ConsumerGroupState state) {
+        deletedVersion = Math.max(deletedVersion, state.version());
+        states.remove(state.name());
+        size = states.size();
+    }
+
+    private void changeGeneration(String name, ConsumerGroupGeneration change, AppliedEntry entry) {
+        ConsumerGroupState known = states.get(name);
+        ConsumerGroupState state = known == null ? create(name, change.getCreate(), entry) : known;
+        state.changeGeneration(change.getRow(), known == null);
+        changed(name);
+        if (state.hasEnded()) {
+            delete(state);
+        }
     }
 
     private boolean joins(

@@ -5,6 +5,7 @@ import io.holdfast.consensus.Rates;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
 import io.holdfast.internal.v1.DescribeInShardResponse;
+import io.holdfast.internal.v1.GenerationRow;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.SubscribedTopic;
@@ -14,6 +15,7 @@ import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupPartition;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicPartition;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,6 +105,20 @@ public final class ConsumerGroupViews {
             Ownership partition =
                     state == null ? null : state.partition(new PartitionName(owned.getTopicId(), owned.getPartition()));
             return partition != null && partition.isOwnedBy(member) && partition.epoch() == owned.getOwnershipEpoch();
+        });
+    }
+
+    /** The generations that have members, by group. */
+    public Map<String, GenerationRow> generations() {
+        return shard.ask(table -> {
+            Map<String, GenerationRow> all = new HashMap<>();
+            for (ConsumerGroupState state : table.states()) {
+                GenerationRow generation = state.generation();
+                if (generation != null) {
+                    all.put(state.name(), generation);
+                }
+            }
+            return all;
         });
     }
 

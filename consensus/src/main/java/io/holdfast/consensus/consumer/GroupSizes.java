@@ -3,6 +3,7 @@ package io.holdfast.consensus.consumer;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
 import io.holdfast.internal.v1.ConsumerGroupJoin;
 import io.holdfast.internal.v1.ConsumerGroupOperation;
+import io.holdfast.internal.v1.GenerationRow;
 import io.holdfast.internal.v1.OffsetRow;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.internal.v1.PartitionLock;
@@ -45,7 +46,7 @@ final class GroupSizes {
     }
 
     private static long of(ConsumerGroupState group) {
-        long bytes = GROUP_BYTES + of(group.name());
+        long bytes = GROUP_BYTES + of(group.name()) + of(group.generation());
         for (GroupMember member : group.members()) {
             bytes += of(member);
         }
@@ -59,6 +60,17 @@ final class GroupSizes {
             }
         }
         return bytes;
+    }
+
+    private static long of(@Nullable GenerationRow generation) {
+        return generation == null
+                ? 0
+                : generation.getSerializedSize()
+                        + generation.getMembersList().stream()
+                                .mapToLong(member -> MEMBER_BYTES
+                                        + (long) TEXT_BYTES
+                                                * (member.getReadTopicsCount() + member.getProtocolsCount()))
+                                .sum();
     }
 
     private static long of(PartitionLock lock) {
@@ -83,7 +95,11 @@ final class GroupSizes {
     /** @param group null if it does not exist */
     static long growth(@Nullable ConsumerGroupState group, ConsumerGroupOperation operation) {
         if (group == null) {
-            return operation.hasCreate() ? GROUP_BYTES + of(operation.getGroup()) : 0;
+            return operation.hasCreate() || operation.hasGeneration()
+                    ? GROUP_BYTES
+                            + of(operation.getGroup())
+                            + of(operation.getGeneration().getRow())
+                    : 0;
         }
         return switch (operation.getOperationCase()) {
             case JOIN -> growth(group, operation.getJoin());
@@ -91,6 +107,7 @@ final class GroupSizes {
             case COMMIT -> growth(group, operation.getCommit());
             case SEEK -> growth(group, operation.getSeek().getOffsetsList());
             case STAGE -> growth(group, operation.getStage().getOffsetsList());
+            case GENERATION -> of(operation.getGeneration().getRow()) - of(group.generation());
             case LOCKS ->
                 operation.getLocks().getTakenList().stream()
                         .filter(group.locks()::isFree)

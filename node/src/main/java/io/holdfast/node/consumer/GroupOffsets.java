@@ -77,7 +77,7 @@ public final class GroupOffsets {
 
     /** The node that coordinates a group; 0 if none does right now. Creates the place where groups are kept if there is none. */
     public CompletableFuture<Integer> coordinator(RequestContext context, String group) {
-        return shards.forMember(context, group).thenApply(state::leader);
+        return shards.forMember(context, group).thenApply(state::provenLeader);
     }
 
     /** Whether this node coordinates a group, as far as it knows. */

@@ -321,6 +321,16 @@ public final class ClusterState {
         return isDown(leader) ? 0 : leader;
     }
 
+    /**
+     * Like {@link #answeringLeader}, for clients that keep the answer until that node refuses them. This node names itself only if it does
+     * lead: after a start, it is the first of the placement while another node still leads.
+     */
+    public int provenLeader(GroupId group) {
+        int leader = answeringLeader(group);
+        PartitionReplica local = replicas.get(group);
+        return leader == nodeId && (local == null || !leads(local)) ? 0 : leader;
+    }
+
     /** The first available node in the order of placement; 0 if the partition does not exist. */
     int placedLeader(GroupId group) {
         List<Integer> order = placement(group);

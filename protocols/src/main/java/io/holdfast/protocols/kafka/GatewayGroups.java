@@ -73,6 +73,11 @@ public final class GatewayGroups {
             this.subscription = subscription;
         }
 
+        /** See {@link GatewaySubscription#readTopics}. */
+        public List<String> readTopics() {
+            return subscription.readTopics();
+        }
+
         /** See {@link GatewaySubscription#store}. */
         public CompletableFuture<Void> store() {
             return subscription.store();
@@ -106,6 +111,12 @@ public final class GatewayGroups {
     /** The subscription of such a member, after {@link #admit}. Store it before the member joins. */
     public Interest interest(RequestContext context, String group, Supplier<Set<String>> topics) {
         return new Interest(services.offsets().subscription(context, group, topics));
+    }
+
+    /** The same for a member that another coordinator has admitted, with its {@link Interest#readTopics}. */
+    public Interest interest(String group, List<String> readTopics) {
+        Set<String> topics = Set.copyOf(readTopics);
+        return interest(RequestContext.ofNode(catalog.nodeId()), group, () -> topics);
     }
 
     /** The ids of the members that exclude those of the gateway; none if this node does not coordinate the group. Not for responses. */

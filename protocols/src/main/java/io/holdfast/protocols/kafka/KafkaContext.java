@@ -10,6 +10,7 @@ public final class KafkaContext extends GatewayContext {
     private final LedPartitions partitions;
     private final BatchWriter batches;
     private final GatewayGroups groups;
+    private final GatewayGenerations generations;
     private final MemberMemory memberMemory;
     private final GatewayOffsets offsets;
     private final GatewayQueues queues;
@@ -22,6 +23,7 @@ public final class KafkaContext extends GatewayContext {
         this.partitions = new LedPartitions(node, operations());
         this.batches = batches;
         this.groups = new GatewayGroups(node.access(), catalog(), consumerGroups);
+        this.generations = new GatewayGenerations(consumerGroups.generations());
         this.memberMemory = new MemberMemory(node.memory().state());
         this.offsets = new GatewayOffsets(node, consumerGroups);
         this.queues = new GatewayQueues(node, operations());
@@ -42,6 +44,10 @@ public final class KafkaContext extends GatewayContext {
     /** The members of consumer groups. */
     public GatewayGroups groups() {
         return groups;
+    }
+
+    public GatewayGenerations generations() {
+        return generations;
     }
 
     public MemberMemory memberMemory() {

@@ -6,6 +6,7 @@ import io.holdfast.node.gateway.kafka.access.KafkaAcls;
 import io.holdfast.node.gateway.kafka.access.KafkaPasswords;
 import io.holdfast.node.gateway.kafka.access.KafkaPermissions;
 import io.holdfast.node.gateway.kafka.access.KafkaQuotas;
+import io.holdfast.node.gateway.kafka.group.ClassicGroups;
 import io.holdfast.node.gateway.kafka.group.KafkaGroupAdmin;
 import io.holdfast.node.gateway.kafka.group.KafkaGroupViews;
 import io.holdfast.node.gateway.kafka.group.KafkaGroups;
@@ -113,6 +114,7 @@ final class KafkaCalls {
     private final KafkaFetch fetches;
     private final KafkaOffsetLookup lookups;
     private final KafkaEpochs epochs;
+    private final ClassicGroups classicGroups;
     private final KafkaGroups groups;
     private final KafkaMembers members;
     private final KafkaShareGroups shareGroups;
@@ -139,12 +141,13 @@ final class KafkaCalls {
         this.fetches = new KafkaFetch(gateway);
         this.epochs = new KafkaEpochs(gateway.partitions());
         this.lookups = new KafkaOffsetLookup(gateway.partitions());
-        this.groups = new KafkaGroups(gateway);
+        this.classicGroups = new ClassicGroups(gateway);
+        this.groups = new KafkaGroups(gateway, classicGroups);
         this.members = new KafkaMembers(gateway);
-        this.groupViews = new KafkaGroupViews(gateway, groups, members, permissions);
+        this.groupViews = new KafkaGroupViews(gateway, classicGroups, members, permissions);
         this.shareGroups = new KafkaShareGroups(gateway, permissions);
         this.shareOffsets = new KafkaShareOffsets(gateway, shareGroups);
-        this.groupAdmin = new KafkaGroupAdmin(gateway, groups, shareGroups);
+        this.groupAdmin = new KafkaGroupAdmin(gateway, classicGroups, shareGroups);
         this.offsets = new KafkaOffsets(gateway, groups, members);
         this.stagedOffsets = new KafkaStagedOffsets(gateway, offsets, groups, members);
         this.transactions = new KafkaTransactions(gateway);
@@ -158,7 +161,7 @@ final class KafkaCalls {
     }
 
     void close() {
-        groups.close();
+        classicGroups.close();
     }
 
     /** Completes with null if the client wants no answer; with a failure if only closing the connection is left. */
@@ -224,12 +227,8 @@ final class KafkaCalls {
             case JOIN_GROUP ->
                 groups.join(from.context(), (JoinGroupRequestData) request.body(), version, request.clientId());
             case SYNC_GROUP -> groups.sync(from.context(), (SyncGroupRequestData) request.body());
-            case HEARTBEAT ->
-                CompletableFuture.completedFuture(
-                        groups.heartbeat(from.context(), (HeartbeatRequestData) request.body()));
-            case LEAVE_GROUP ->
-                CompletableFuture.completedFuture(
-                        groups.leave(from.context(), (LeaveGroupRequestData) request.body(), version));
+            case HEARTBEAT -> groups.heartbeat(from.context(), (HeartbeatRequestData) request.body());
+            case LEAVE_GROUP -> groups.leave(from.context(), (LeaveGroupRequestData) request.body(), version);
             case SHARE_GROUP_HEARTBEAT ->
                 shareGroups.heartbeat(
                         from.context(), (ShareGroupHeartbeatRequestData) request.body(), request.clientId());

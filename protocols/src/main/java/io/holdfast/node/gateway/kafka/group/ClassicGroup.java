@@ -1,9 +1,11 @@
 package io.holdfast.node.gateway.kafka.group;
 
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
-import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.protocols.kafka.GatewayGroups.Interest;
+import io.holdfast.protocols.kafka.StoredGeneration;
+import io.holdfast.protocols.kafka.StoredGeneration.Phase;
+import io.holdfast.protocols.kafka.StoredGeneration.Protocol;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -18,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a group that uses Kafka's classic protocol: members join in rounds; then one of them, the leader, assigns partitions to all. What an
- * assignment contains is a matter of the clients. Kept in the memory of the node that coordinates the group: after a failover, the members join
- * again. Knows no clock and no thread: the caller passes the time, and calls one method at a time.
+ * assignment contains is a matter of the clients. The caller stores the group before it sends a successful answer to a join or a sync.
+ * Knows no clock and no thread: the caller passes the time, and calls one method at a time.
  */
 final class ClassicGroup {
     /** Members that start together join in one round. */
@@ -30,14 +32,6 @@ final class ClassicGroup {
     static final long BYTES_MAX = 4 << 20;
 
     private static final int MEMBER_HEAP_BYTES = 1_000;
-
-    /** Where a group is between two assignments. */
-    private enum Phase {
-        EMPTY,
-        JOINING,
-        ASSIGNING,
-        STABLE
-    }
 
     /**
      * @param members with their metadata for the protocol; only for the leader
@@ -79,9 +73,43 @@ final class ClassicGroup {
     /** Others may be about to join: the round lasts its time. */
     private boolean isFirstRound;
 
+    private long revision;
+
     /** @param generationsFrom higher than the generations that other nodes have given to this group */
     ClassicGroup(int generationsFrom) {
         this.generation = generationsFrom;
+    }
+
+    /** Continues where another coordinator has stopped. Sessions, and a round that has begun, get their full time. */
+    static ClassicGroup of(StoredGeneration stored, long nowNanos) {
+        ClassicGroup group = new ClassicGroup(stored.number());
+        group.phase = stored.phase();
+        group.protocol = stored.protocol();
+        group.leader = stored.leader();
+        stored.members()
+                .forEach(one -> group.members.put(one.id(), ClassicMember.of(one, stored.protocolType(), nowNanos)));
+        if (group.phase == Phase.JOINING) {
+            group.beginRound(nowNanos);
+        }
+        return group;
+    }
+
+    StoredGeneration stored() {
+        return new StoredGeneration(
+                generation,
+                phase,
+                protocolType(),
+                protocol,
+                leader,
+                members.values().stream()
+                        .filter(one -> one.isInGeneration)
+                        .map(ClassicMember::stored)
+                        .toList());
+    }
+
+    /** Counts the changes that must be stored: those of the generation, its members and their assignments. */
+    long revision() {
+        return revision;
     }
 
     boolean isEmpty() {
@@ -214,6 +242,7 @@ final class ClassicGroup {
     private Joined resume(ClassicMember earlier, Joining said, long nowNanos) {
         ClassicMember member = new ClassicMember(said, nowNanos);
         member.assignment = earlier.assignment;
+        member.isInGeneration = true;
         members.put(member.id, member);
         if (earlier.id.equals(leader)) {
             leader = member.id;
@@ -309,11 +338,13 @@ final class ClassicGroup {
             leader = members.keySet().iterator().next();
         }
         phase = Phase.ASSIGNING;
+        revision++;
         for (ClassicMember member : members.values()) {
             CompletableFuture<Joined> joining = Objects.requireNonNull(member.joining);
             member.joining = null;
             member.heardNanos = nowNanos;
             member.assignment = new byte[0];
+            member.isInGeneration = true;
             joining.complete(joined(member, false));
         }
     }
@@ -362,6 +393,7 @@ final class ClassicGroup {
         member.syncing = result;
         if (memberId.equals(leader)) {
             phase = Phase.STABLE;
+            revision++;
             for (ClassicMember one : members.values()) {
                 one.assignment = assignments.getOrDefault(one.id, new byte[0]);
                 CompletableFuture<Synced> syncing = one.syncing;
@@ -429,6 +461,9 @@ final class ClassicGroup {
 
     private void remove(ClassicMember member) {
         members.remove(member.id);
+        if (member.isInGeneration) {
+            revision++;
+        }
     }
 
     private static void answer(ClassicMember gone, short error) {
@@ -463,10 +498,12 @@ final class ClassicGroup {
         endRoundIfDue(nowNanos);
     }
 
-    /** Another node coordinates the group now: everybody has to ask there. */
+    /** Removes all members, which then look for their coordinator. */
     void close() {
-        members.values().forEach(one -> answer(one, KafkaErrors.NOT_COORDINATOR));
-        members.clear();
+        for (ClassicMember member : List.copyOf(members.values())) {
+            remove(member);
+            answer(member, KafkaErrors.NOT_COORDINATOR);
+        }
         phase = Phase.EMPTY;
     }
 }

@@ -2,20 +2,20 @@ package io.holdfast.node.gateway.kafka.group;
 
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.protocols.kafka.GatewayGroups.Interest;
+import io.holdfast.protocols.kafka.StoredGeneration;
+import io.holdfast.protocols.kafka.StoredGeneration.Protocol;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.jspecify.annotations.Nullable;
 
 /** A member of a {@link ClassicGroup}, which is the only one to change it. */
 final class ClassicMember {
-    /** A way to assign partitions that a member knows, with what the leader must know of the member for it. */
-    record Protocol(String name, byte[] metadata) {}
-
     /**
      * What a member says when it joins.
      *
@@ -40,7 +40,7 @@ final class ClassicMember {
                 // Later versions only add fields, so the first version reads the topics of all.
                 protocols.forEach(one -> topics.addAll(new ConsumerProtocolSubscription(
                                 new ByteBufferAccessor(
-                                        ByteBuffer.wrap(one.metadata).position(Short.BYTES)),
+                                        ByteBuffer.wrap(one.metadata()).position(Short.BYTES)),
                                 (short) 0)
                         .topics()));
             } catch (RuntimeException unreadable) {
@@ -56,7 +56,7 @@ final class ClassicMember {
                     + client.id().length()
                     + protocolType.length()
                     + protocols.stream()
-                            .mapToLong(one -> one.name.length() + one.metadata.length)
+                            .mapToLong(one -> one.name().length() + one.metadata().length)
                             .sum();
         }
     }
@@ -65,6 +65,8 @@ final class ClassicMember {
     Joining said;
     byte[] assignment = new byte[0];
     long heardNanos;
+    /** Whether it belongs to a generation. Until then, it owns nothing, and it may come back with another id. */
+    boolean isInGeneration;
 
     @Nullable
     Interest interest;
@@ -81,6 +83,36 @@ final class ClassicMember {
         this.heardNanos = nowNanos;
     }
 
+    /** A member that another coordinator has stored. Its session begins now. */
+    static ClassicMember of(StoredGeneration.Member stored, String protocolType, long nowNanos) {
+        ClassicMember member = new ClassicMember(
+                new Joining(
+                        stored.id(),
+                        stored.instanceId(),
+                        new ClientProgram(stored.clientId(), stored.clientHost()),
+                        protocolType,
+                        stored.protocols(),
+                        TimeUnit.MILLISECONDS.toNanos(stored.sessionMs()),
+                        TimeUnit.MILLISECONDS.toNanos(stored.rebalanceMs())),
+                nowNanos);
+        member.assignment = stored.assignment();
+        member.isInGeneration = true;
+        return member;
+    }
+
+    StoredGeneration.Member stored() {
+        return new StoredGeneration.Member(
+                id,
+                said.instanceId,
+                said.client.id(),
+                said.client.host(),
+                TimeUnit.NANOSECONDS.toMillis(said.sessionNanos),
+                TimeUnit.NANOSECONDS.toMillis(said.rebalanceNanos),
+                said.protocols,
+                assignment,
+                interest == null ? List.of() : interest.readTopics());
+    }
+
     @Nullable
     String instanceId() {
         return said.instanceId;
@@ -88,7 +120,7 @@ final class ClassicMember {
 
     byte[] metadata(String protocol) {
         return said.protocols.stream()
-                .filter(one -> one.name.equals(protocol))
+                .filter(one -> one.name().equals(protocol))
                 .findFirst()
                 .map(Protocol::metadata)
                 .orElseGet(() -> new byte[0]);

@@ -46,12 +46,12 @@ public final class KafkaGroupAdmin {
     private static final String SHARE = "share";
 
     private final GatewayOperations operations;
-    private final KafkaGroups members;
+    private final ClassicGroups members;
     private final KafkaShareGroups shares;
     private final GatewayGroups groups;
     private final GatewayOffsets offsets;
 
-    public KafkaGroupAdmin(KafkaContext gateway, KafkaGroups members, KafkaShareGroups shares) {
+    public KafkaGroupAdmin(KafkaContext gateway, ClassicGroups members, KafkaShareGroups shares) {
         this.operations = gateway.operations();
         this.members = members;
         this.shares = shares;

@@ -45,7 +45,7 @@ public final class KafkaGroupViews {
     /** From this version on, a group that does not exist is an error. */
     private static final short SAYS_NOT_FOUND = 6;
 
-    private final KafkaGroups classic;
+    private final ClassicGroups classic;
     private final KafkaMembers members;
     private final GatewayOperations operations;
     private final GatewayGroups groups;
@@ -53,7 +53,7 @@ public final class KafkaGroupViews {
     private final KafkaTopicIds ids;
 
     public KafkaGroupViews(
-            KafkaContext gateway, KafkaGroups classic, KafkaMembers members, KafkaPermissions permissions) {
+            KafkaContext gateway, ClassicGroups classic, KafkaMembers members, KafkaPermissions permissions) {
 
         this.classic = classic;
         this.members = members;

@@ -1,35 +1,26 @@
 package io.holdfast.node.gateway.kafka.group;
 
-import com.google.common.collect.Maps;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
-import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.FindCoordinatorResponses;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayGroups.Interest;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.MemberMemory;
-import io.holdfast.record.WallClock;
-import io.holdfast.v1.ConsumerGroupMember;
+import io.holdfast.protocols.kafka.StoredGeneration.Protocol;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.TopicPartition;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -42,13 +33,9 @@ import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Knows the members of the groups of Kafka's consumers that this node coordinates: those whose shard it leads. Any thread.
- */
-public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
-    private static final long TICK_MS = 100;
+/** Answers the requests of Kafka's classic group protocol. Any thread. */
+public final class KafkaGroups {
     private static final int SESSION_MS_MAX = 1_800_000;
     /** Of all groups of this node together. */
     private static final long BYTES_MAX = 64 << 20;
@@ -57,120 +44,19 @@ public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
     private static final short SEVERAL_MEMBERS = 3;
     private static final short TYPE_NULLABLE = 7;
     private static final short SKIPS_ASSIGNMENT = 9;
-    /** Generations begin at the seconds since then, so that a new coordinator counts from higher ones than the last. */
-    private static final Instant GENERATIONS_SINCE = Instant.parse("2026-01-01T00:00:00Z");
 
     private final GatewayGroups coordinated;
     private final MemberMemory memory;
-    private final Map<String, ClassicGroup> groups = new HashMap<>();
-    private final EmptyGroups emptied = new EmptyGroups();
-    private final RepeatedTask ticks;
+    private final ClassicGroups groups;
 
-    public KafkaGroups(KafkaContext gateway) {
+    public KafkaGroups(KafkaContext gateway, ClassicGroups groups) {
         this.coordinated = gateway.groups();
         this.memory = gateway.memberMemory();
-        coordinated.setOutsideMembers(this, this::interests);
-        this.ticks =
-                new RepeatedTask(this::tick, () -> !groups.isEmpty(), TICK_MS, gateway.executor(), gateway.timer());
-    }
-
-    @Override
-    public synchronized Set<String> groups() {
-        return Set.copyOf(Maps.filterValues(groups, group -> !group.isEmpty()).keySet());
-    }
-
-    @Override
-    public boolean hasMembers(String group) {
-        return view(group) != null;
-    }
-
-    @Override
-    public Map<ConsumerGroupMember, List<TopicPartition>> members(String group) {
-        ClassicGroup.View view = view(group);
-        return view == null ? Map.of() : ClassicAssignments.of(view);
-    }
-
-    private synchronized List<Interest> interests() {
-        return groups.values().stream().flatMap(ClassicGroup::interests).toList();
-    }
-
-    private synchronized void tick() {
-        long now = System.nanoTime();
-        groups.entrySet().removeIf(entry -> {
-            ClassicGroup group = entry.getValue();
-            // Others can have joined while the first member here did.
-            if (!coordinated.isCoordinatedHere(entry.getKey())
-                    || !coordinated.storedMembers(entry.getKey()).isEmpty()) {
-                group.close();
-                return true;
-            }
-            String type = group.protocolType();
-            group.tick(now);
-            rememberIfEmptied(entry.getKey(), group, type);
-            return group.isEmpty();
-        });
-        memory.set(groups.entrySet().stream()
-                .mapToLong(group -> group.getKey().length() + group.getValue().heapBytes())
-                .sum());
-    }
-
-    /** Runs an action on a group, one at a time; null if another node coordinates it. */
-    private synchronized <T> @Nullable T in(String name, Function<ClassicGroup, T> action) {
-        if (!coordinated.isCoordinatedHere(name)) {
-            return null;
-        }
-        ClassicGroup group = groups.computeIfAbsent(
-                name, key -> new ClassicGroup((int) GENERATIONS_SINCE.until(WallClock.now(), ChronoUnit.SECONDS)));
-        String type = group.protocolType();
-        T result = action.apply(group);
-        rememberIfEmptied(name, group, type);
-        return result;
-    }
-
-    /** @param typeBefore the protocol type of the group before a change; empty if it had no members */
-    private void rememberIfEmptied(String name, ClassicGroup group, String typeBefore) {
-        if (!group.isEmpty()) {
-            emptied.remove(name);
-        } else if (!typeBefore.isEmpty() && !coordinated.isStored(name)) {
-            emptied.add(name, typeBefore, System.nanoTime());
-        }
-    }
-
-    /** The groups that recently lost their last member and are not stored, by name. */
-    synchronized Map<String, ClassicGroup.View> emptyViews() {
-        return emptied.views(System.nanoTime(), name -> !coordinated.isCoordinatedHere(name));
-    }
-
-    /** Forgets one of {@link #emptyViews}; false if the group is not among them. */
-    synchronized boolean forgetEmpty(String name) {
-        return emptied.remove(name);
-    }
-
-    /** The groups that have members, by name. */
-    synchronized Map<String, ClassicGroup.View> views() {
-        Map<String, ClassicGroup.View> views = new HashMap<>();
-        groups.forEach((name, group) -> {
-            if (!group.isEmpty()) {
-                views.put(name, group.view());
-            }
-        });
-        return views;
-    }
-
-    /** A group that has members; null if it has none here. */
-    synchronized ClassicGroup.@Nullable View view(String name) {
-        ClassicGroup group = groups.get(name);
-        return group == null || group.isEmpty() ? null : group.view();
-    }
-
-    /** Whether a member of a group may subscribe to a topic. */
-    synchronized boolean isRead(String name, String topic) {
-        ClassicGroup group = groups.get(name);
-        return group != null && group.mayRead(topic);
+        this.groups = groups;
     }
 
     /** Why a client may not be in a group; {@link KafkaErrors#NONE} if it may. */
-    short refusal(RequestContext context, MethodDescriptor<?, ?> call, String group) {
+    private short refusal(RequestContext context, MethodDescriptor<?, ?> call, String group) {
         try {
             coordinated.admit(context, call, group);
             return KafkaErrors.NONE;
@@ -188,16 +74,11 @@ public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
             return refusal;
         }
         try {
-            coordinated.admitAmong(context, call, () -> interestsOf(group));
+            coordinated.admitAmong(context, call, () -> groups.interests(group));
             return KafkaErrors.NONE;
         } catch (Refusal e) {
             return KafkaErrors.ofGroup(e);
         }
-    }
-
-    private synchronized List<Interest> interestsOf(String name) {
-        ClassicGroup group = groups.get(name);
-        return group == null ? List.of() : group.interests().toList();
     }
 
     public CompletableFuture<Coordinator> coordinator(RequestContext context, String group) {
@@ -248,15 +129,11 @@ public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
     }
 
     private CompletableFuture<ClassicGroup.Joined> join(JoinGroupRequestData request, Joining said, Interest interest) {
-        CompletableFuture<ClassicGroup.Joined> joined = in(request.groupId(), group -> {
+        return groups.change(request.groupId(), group -> {
             CompletableFuture<ClassicGroup.Joined> round = join(request.groupId(), group, request.memberId(), said);
             group.setInterest(said.memberId(), interest);
             return round;
         });
-        return joined != null
-                ? joined
-                : CompletableFuture.completedFuture(
-                        ClassicGroup.Joined.failed(KafkaErrors.NOT_COORDINATOR, said.memberId()));
     }
 
     static JoinGroupResponseData response(ClassicGroup.Joined joined, short version) {
@@ -286,10 +163,11 @@ public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
             return CompletableFuture.completedFuture(
                     ClassicGroup.Joined.failed(KafkaErrors.INCONSISTENT_GROUP_PROTOCOL, memberId));
         }
-        long bytes = groups.values().stream().mapToLong(ClassicGroup::bytes).sum();
         short refusal = group.isFenced(memberId, said.instanceId())
                 ? KafkaErrors.FENCED_INSTANCE_ID
-                : group.isFullFor(said) || bytes + said.bytes() > BYTES_MAX || !memory.tryGrow(group.growthBy(said))
+                : group.isFullFor(said)
+                                || groups.bytes() + said.bytes() > BYTES_MAX
+                                || !memory.tryGrow(group.growthBy(said))
                         ? KafkaErrors.GROUP_MAX_SIZE_REACHED
                         : KafkaErrors.NONE;
         return refusal == KafkaErrors.NONE
@@ -311,20 +189,18 @@ public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
         }
         Map<String, byte[]> assignments = new HashMap<>();
         request.assignments().forEach(one -> assignments.put(one.memberId(), one.assignment()));
-        CompletableFuture<ClassicGroup.Synced> synced = in(
-                request.groupId(),
-                group -> group.isFenced(request.memberId(), request.groupInstanceId())
-                        ? CompletableFuture.completedFuture(ClassicGroup.Synced.failed(KafkaErrors.FENCED_INSTANCE_ID))
-                        : sync(group, request, assignments));
-        if (synced == null) {
-            return CompletableFuture.completedFuture(
-                    new SyncGroupResponseData().setErrorCode(KafkaErrors.NOT_COORDINATOR));
-        }
-        return synced.thenApply(one -> new SyncGroupResponseData()
-                .setErrorCode(one.error())
-                .setProtocolType(one.protocolType())
-                .setProtocolName(one.protocol())
-                .setAssignment(one.assignment()));
+        return groups.change(
+                        request.groupId(),
+                        group -> group.isFenced(request.memberId(), request.groupInstanceId())
+                                ? CompletableFuture.completedFuture(
+                                        ClassicGroup.Synced.failed(KafkaErrors.FENCED_INSTANCE_ID))
+                                : sync(group, request, assignments))
+                .exceptionally(failure -> ClassicGroup.Synced.failed(KafkaErrors.ofGroup(failure)))
+                .thenApply(one -> new SyncGroupResponseData()
+                        .setErrorCode(one.error())
+                        .setProtocolType(one.protocolType())
+                        .setProtocolName(one.protocol())
+                        .setAssignment(one.assignment()));
     }
 
     private CompletableFuture<ClassicGroup.Synced> sync(
@@ -334,12 +210,14 @@ public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
                 : CompletableFuture.completedFuture(ClassicGroup.Synced.failed(KafkaErrors.GROUP_MAX_SIZE_REACHED));
     }
 
-    public HeartbeatResponseData heartbeat(RequestContext context, HeartbeatRequestData request) {
-        short refusal = refusal(context, ConsumerGroupServiceGrpc.getHeartbeatMethod(), request.groupId());
-        if (refusal != KafkaErrors.NONE) {
-            return new HeartbeatResponseData().setErrorCode(refusal);
-        }
-        Short error = in(
+    public CompletableFuture<HeartbeatResponseData> heartbeat(RequestContext context, HeartbeatRequestData request) {
+        return admit(context, ConsumerGroupServiceGrpc.getHeartbeatMethod(), request.groupId())
+                .thenApply(refusal -> new HeartbeatResponseData()
+                        .setErrorCode(refusal == KafkaErrors.NONE ? heard(context, request) : refusal));
+    }
+
+    private short heard(RequestContext context, HeartbeatRequestData request) {
+        Short error = groups.in(
                 request.groupId(),
                 group -> group.isFenced(request.memberId(), request.groupInstanceId())
                         ? KafkaErrors.FENCED_INSTANCE_ID
@@ -349,56 +227,64 @@ public final class KafkaGroups implements GatewayGroups.Members, AutoCloseable {
                     context,
                     request.groupId(),
                     request.memberId(),
-                    () -> leave(request.groupId(), request.memberId(), null));
+                    () -> groups.in(
+                            request.groupId(), group -> group.leave(request.memberId(), null, System.nanoTime())));
         }
-        return new HeartbeatResponseData().setErrorCode(error == null ? KafkaErrors.NOT_COORDINATOR : error);
-    }
-
-    public LeaveGroupResponseData leave(RequestContext context, LeaveGroupRequestData request, short version) {
-        LeaveGroupResponseData response = new LeaveGroupResponseData();
-        short refusal =
-                refusalOfChange(context, ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), request.groupId());
-        if (refusal != KafkaErrors.NONE) {
-            return response.setErrorCode(refusal);
-        }
-        if (!coordinated.isCoordinatedHere(
-                request.groupId())) { // clients look for the coordinator only after an error of the whole request
-            return response.setErrorCode(KafkaErrors.NOT_COORDINATOR);
-        }
-        if (version < SEVERAL_MEMBERS) {
-            response.setErrorCode(leave(request.groupId(), request.memberId(), null));
-        } else {
-            request.members()
-                    .forEach(one -> response.members()
-                            .add(new MemberResponse()
-                                    .setMemberId(one.memberId())
-                                    .setGroupInstanceId(one.groupInstanceId())
-                                    .setErrorCode(leave(request.groupId(), one.memberId(), one.groupInstanceId()))));
-        }
-        return response;
-    }
-
-    private short leave(String name, String memberId, @Nullable String instanceId) {
-        Short error = in(name, group -> group.leave(memberId, instanceId, System.nanoTime()));
         return error == null ? KafkaErrors.NOT_COORDINATOR : error;
     }
 
-    /** Whether a member may commit offsets now: the code of the refusal, or {@link KafkaErrors#NONE}. */
-    short mayCommit(RequestContext context, OffsetCommitRequestData request) {
-        short refusal = refusal(context, ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), request.groupId());
+    public CompletableFuture<LeaveGroupResponseData> leave(
+            RequestContext context, LeaveGroupRequestData request, short version) {
+        short refusal =
+                refusalOfChange(context, ConsumerGroupServiceGrpc.getLeaveConsumerGroupMethod(), request.groupId());
         if (refusal != KafkaErrors.NONE) {
-            return refusal;
+            return CompletableFuture.completedFuture(new LeaveGroupResponseData().setErrorCode(refusal));
         }
-        Short error = in(
+        // Clients look for the coordinator only after an error of the whole request.
+        return groups.change(
+                        request.groupId(), group -> CompletableFuture.completedFuture(leave(group, request, version)))
+                .exceptionally(failure -> new LeaveGroupResponseData().setErrorCode(KafkaErrors.ofGroup(failure)));
+    }
+
+    private static LeaveGroupResponseData leave(ClassicGroup group, LeaveGroupRequestData request, short version) {
+        LeaveGroupResponseData response = new LeaveGroupResponseData();
+        long now = System.nanoTime();
+        if (version < SEVERAL_MEMBERS) {
+            return response.setErrorCode(group.leave(request.memberId(), null, now));
+        }
+        request.members()
+                .forEach(one -> response.members()
+                        .add(new MemberResponse()
+                                .setMemberId(one.memberId())
+                                .setGroupInstanceId(one.groupInstanceId())
+                                .setErrorCode(group.leave(one.memberId(), one.groupInstanceId(), now))));
+        return response;
+    }
+
+    /**
+     * Admits a commit, and completes when this node knows the members of the group, in all protocols.
+     *
+     * @return the code of the refusal, or {@link KafkaErrors#NONE}
+     */
+    CompletableFuture<Short> admitCommit(RequestContext context, String group) {
+        return admit(context, ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), group);
+    }
+
+    private CompletableFuture<Short> admit(RequestContext context, MethodDescriptor<?, ?> call, String group) {
+        short refusal = refusal(context, call, group);
+        return refusal != KafkaErrors.NONE
+                ? CompletableFuture.completedFuture(refusal)
+                : groups.activate(group)
+                        .handle((ok, failure) -> failure == null ? KafkaErrors.NONE : KafkaErrors.ofGroup(failure));
+    }
+
+    /** Whether a member may commit offsets now, after {@link #admitCommit}: the code of the refusal, or {@link KafkaErrors#NONE}. */
+    short mayCommit(OffsetCommitRequestData request) {
+        Short error = groups.in(
                 request.groupId(),
                 group -> group.isFenced(request.memberId(), request.groupInstanceId())
                         ? KafkaErrors.FENCED_INSTANCE_ID
                         : group.mayCommit(request.memberId(), request.generationIdOrMemberEpoch(), System.nanoTime()));
         return error == null ? KafkaErrors.NOT_COORDINATOR : error;
-    }
-
-    @Override
-    public void close() {
-        ticks.close();
     }
 }

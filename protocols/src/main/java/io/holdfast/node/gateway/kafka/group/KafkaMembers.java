@@ -22,7 +22,6 @@ import io.holdfast.v1.Ownership;
 import io.holdfast.v1.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * it is not the coordinator, and the client sends everything again.
  *
  * <p>If an operator sets an offset, its owner has to start again there. Kafka's clients do so only when they get a partition, so the partition is
- * taken from the client and given back.
+ * taken from the client and given back. Until the client has given it up, its epoch stays below that of the ownership, so that any coordinator sees this.
  */
 public final class KafkaMembers {
     private static final int LEAVES = -1;
@@ -77,7 +77,7 @@ public final class KafkaMembers {
      *
      * @param pattern for further topics; null for none
      * @param owned the partitions that it may still work on
-     * @param assigned those that the last answer gave it, with the versions since which it owns them
+     * @param assigned those that the last answer gave it
      * @param restarting those that it must give up and get back
      */
     private record Said(
@@ -88,7 +88,7 @@ public final class KafkaMembers {
             @Nullable NamePattern pattern,
             int rebalanceMs,
             Set<PartitionRef> owned,
-            Map<PartitionRef, Long> assigned,
+            Set<PartitionRef> assigned,
             Set<PartitionRef> restarting) {
         int weight() {
             int characters = client.id().length() + instanceId.length() + rack.length();
@@ -213,7 +213,7 @@ public final class KafkaMembers {
                                     owned.add(new PartitionRef(topic.topicId().getLeastSignificantBits(), one))));
         } else if (before != null) { // it says so as soon as it has given up some
             owned.addAll(before.owned);
-            owned.addAll(before.assigned.keySet());
+            owned.addAll(before.assigned);
         }
         return new Said(
                 client,
@@ -231,8 +231,13 @@ public final class KafkaMembers {
                                 Math.min(REBALANCE_MAX.toMillis(), request.rebalanceTimeoutMs()))
                         : before == null ? (int) REBALANCE_MAX.toMillis() : before.rebalanceMs,
                 owned,
-                before == null ? Map.of() : before.assigned,
+                before == null ? Set.of() : before.assigned,
                 before == null ? Set.of() : before.restarting);
+    }
+
+    private static PartitionRef place(AssignedPartition assigned) {
+        TopicPartition partition = assigned.getOwnership().getPartition();
+        return new PartitionRef(partition.getTopicId(), partition.getPartition());
     }
 
     private static String orElse(@Nullable String said, String before) {
@@ -241,24 +246,24 @@ public final class KafkaMembers {
 
     private ConsumerGroupHeartbeatResponseData answer(
             Name name, Said said, ConsumerGroupHeartbeatRequestData request, HeartbeatResponse answer) {
-        Map<PartitionRef, Long> assigned = new HashMap<>();
-        Set<PartitionRef> restarting = new HashSet<>();
+        Set<PartitionRef> restarting = answer.getAssignedList().stream()
+                .filter(one -> one.getOwnership().getOwnershipEpoch() > request.memberEpoch())
+                .map(KafkaMembers::place)
+                .filter(said.owned::contains)
+                .collect(Collectors.toSet());
+        long epoch = restarting.isEmpty() ? answer.getVersion() : request.memberEpoch();
+        Set<PartitionRef> assigned = new HashSet<>();
         Map<Long, ConsumerGroupHeartbeatResponseData.TopicPartitions> topics = new TreeMap<>();
         for (AssignedPartition one : answer.getAssignedList()) {
-            TopicPartition partition = one.getOwnership().getPartition();
-            PartitionRef place = new PartitionRef(partition.getTopicId(), partition.getPartition());
-            long since = one.getOwnership().getOwnershipEpoch();
-            boolean wasSought = said.assigned.getOrDefault(place, since) != since || said.restarting.contains(place);
-            if (wasSought && said.owned.contains(place)) {
-                restarting.add(place);
-                continue;
+            if (one.getOwnership().getOwnershipEpoch() <= epoch) {
+                PartitionRef place = place(one);
+                assigned.add(place);
+                topics.computeIfAbsent(
+                                place.topicId(),
+                                id -> new ConsumerGroupHeartbeatResponseData.TopicPartitions().setTopicId(ids.of(id)))
+                        .partitions()
+                        .add(place.partition());
             }
-            assigned.put(place, since);
-            topics.computeIfAbsent(
-                            partition.getTopicId(),
-                            id -> new ConsumerGroupHeartbeatResponseData.TopicPartitions().setTopicId(ids.of(id)))
-                    .partitions()
-                    .add(partition.getPartition());
         }
         members.put(
                 name,
@@ -273,11 +278,11 @@ public final class KafkaMembers {
                         assigned,
                         restarting));
         boolean isNew = !assigned.equals(said.assigned);
-        boolean isSettled = !isNew && assigned.keySet().equals(said.owned);
+        boolean isSettled = !isNew && assigned.equals(said.owned);
         long interval = Math.min(INTERVAL_MS_MAX, Durations.toMillis(answer.getSessionTimeout()) / 3);
         return new ConsumerGroupHeartbeatResponseData()
                 .setMemberId(name.member)
-                .setMemberEpoch((int) answer.getVersion())
+                .setMemberEpoch((int) epoch)
                 .setHeartbeatIntervalMs(isSettled ? (int) interval : INTERVAL_MS_MIN)
                 .setAssignment(
                         isNew || request.topicPartitions() != null

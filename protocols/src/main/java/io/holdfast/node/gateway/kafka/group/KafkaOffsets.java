@@ -11,7 +11,6 @@ import io.holdfast.protocols.kafka.GatewayOffsets;
 import io.holdfast.protocols.kafka.GroupOffset;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
-import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -133,12 +132,18 @@ public final class KafkaOffsets {
     /** Completes with a code for each partition. Does not fail. */
     private CompletableFuture<Map<PartitionRef, Short>> write(
             RequestContext context, OffsetCommitRequestData request, Map<PartitionRef, GroupOffset> committed) {
+        return groups.admitCommit(context, request.groupId())
+                .thenCompose(refusal -> refusal == KafkaErrors.NONE
+                        ? writeAdmitted(context, request, committed)
+                        : CompletableFuture.completedFuture(all(committed, refusal)));
+    }
+
+    private CompletableFuture<Map<PartitionRef, Short>> writeAdmitted(
+            RequestContext context, OffsetCommitRequestData request, Map<PartitionRef, GroupOffset> committed) {
         Set<String> known = coordinated.storedMembers(request.groupId());
         short refusal = known.isEmpty()
-                ? groups.mayCommit(context, request)
-                : known.contains(request.memberId())
-                        ? groups.refusal(context, ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), request.groupId())
-                        : KafkaErrors.UNKNOWN_MEMBER_ID;
+                ? groups.mayCommit(request)
+                : known.contains(request.memberId()) ? KafkaErrors.NONE : KafkaErrors.UNKNOWN_MEMBER_ID;
         if (refusal != KafkaErrors.NONE || committed.isEmpty()) {
             return CompletableFuture.completedFuture(all(committed, refusal));
         }

@@ -6,7 +6,6 @@ import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GroupOffset;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
-import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.TransactionRef;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +44,10 @@ public final class KafkaStagedOffsets {
         return commits.commit(
                         context,
                         commit,
-                        valid -> stage(context, transaction, commit, valid)
+                        valid -> groups.admitCommit(context, commit.groupId())
+                                .thenCompose(refusal -> refusal == KafkaErrors.NONE
+                                        ? stage(context, transaction, commit, valid)
+                                        : CompletableFuture.completedFuture(refusal))
                                 .exceptionally(call::code)
                                 .thenApply(code -> KafkaOffsets.all(valid, code)))
                 .thenApply(KafkaStagedOffsets::response);
@@ -59,9 +61,7 @@ public final class KafkaStagedOffsets {
         Set<String> stored = gateway.groups().storedMembers(commit.groupId());
         boolean namesMember = !commit.memberId().isEmpty() || commit.generationIdOrMemberEpoch() >= 0;
         boolean isClassic = namesMember && stored.isEmpty();
-        short refusal = isClassic
-                ? groups.mayCommit(context, commit)
-                : groups.refusal(context, ConsumerGroupServiceGrpc.getCommitOffsetsMethod(), commit.groupId());
+        short refusal = isClassic ? groups.mayCommit(commit) : KafkaErrors.NONE;
         if (refusal != KafkaErrors.NONE || offsets.isEmpty()) {
             return CompletableFuture.completedFuture(refusal);
         }
@@ -74,7 +74,7 @@ public final class KafkaStagedOffsets {
         // these.
         return gateway.offsets()
                 .stage(context, transaction, commit.groupId(), offsets)
-                .thenApply(ok -> isClassic ? groups.mayCommit(context, commit) : KafkaErrors.NONE);
+                .thenApply(ok -> isClassic ? groups.mayCommit(commit) : KafkaErrors.NONE);
     }
 
     private CompletableFuture<Short> stageOfMember(

@@ -3,8 +3,8 @@ package io.holdfast.node.gateway.kafka.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
-import io.holdfast.node.gateway.kafka.group.ClassicMember.Protocol;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
+import io.holdfast.protocols.kafka.StoredGeneration.Protocol;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;

@@ -1,0 +1,67 @@
+package io.holdfast.protocols.kafka;
+
+import com.google.common.collect.Maps;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.consumer.GroupGenerations;
+import io.holdfast.v1.WriteOutcome;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** The stored generations of classic groups. The gateway admits a request before it calls this. Any thread. */
+public final class GatewayGenerations {
+    private final GroupGenerations stored;
+
+    /** A shard of groups, with the term in which this node leads it. What the gateway has read of the shard holds during that term. */
+    public record LedShard(int partition, long topicId, long term) {
+        private GroupId id() {
+            return GroupId.ofPartition(topicId, partition);
+        }
+    }
+
+    GatewayGenerations(GroupGenerations stored) {
+        this.stored = stored;
+    }
+
+    /** The refusal for a group that is in none of the {@link #ledShards}. */
+    public static Refusal notLeader() {
+        return Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 0, "");
+    }
+
+    /** Without the hibernated ones, which have no members. */
+    public Set<LedShard> ledShards() {
+        return stored.terms().entrySet().stream()
+                .map(led -> new LedShard(led.getKey().partition(), led.getKey().topicId(), led.getValue()))
+                .collect(Collectors.toSet());
+    }
+
+    public boolean isIn(LedShard shard, String group) {
+        return stored.shard(group).equals(shard.id());
+    }
+
+    /** Puts the shard of a group among the {@link #ledShards}, or keeps it there. Fails if another node leads it. */
+    public CompletableFuture<Void> activate(String group) {
+        return stored.activate(group);
+    }
+
+    /**
+     * The generations that have members, by group.
+     *
+     * @throws Refusal if the shard has closed meanwhile
+     */
+    public Map<String, StoredGeneration> read(LedShard shard) {
+        return Map.copyOf(Maps.transformValues(stored.read(shard.id()), StoredGeneration::of));
+    }
+
+    /** Whether the feature level allows {@link #write}. */
+    public boolean areStored() {
+        return stored.areStored();
+    }
+
+    /** Completes when a majority has the generation. Fails if the shard's term is over. */
+    public CompletableFuture<Void> write(LedShard shard, String group, StoredGeneration generation) {
+        return stored.write(group, generation.row(), shard.term);
+    }
+}
