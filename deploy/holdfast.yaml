@@ -294,6 +294,16 @@ security:
     # is the user admin.
     user-prefix: ""
 
+legacy:
+  # Accept a record that a delayed exchange would get from its topic with a delay above 365 days, and cut the delay. Otherwise
+  # the node refuses the record.
+  cut-delays: false
+  # If a record is too large for the frames of a client, send an empty message with the property HOLDFAST_OMITTED_BYTES in its
+  # place. Otherwise the reader stops at the record with an error.
+  oversized-placeholders: false
+  # Create a topic with 4 queues when a RocketMQ client looks it up. Otherwise the first send creates it, as in RocketMQ.
+  rocketmq-lookups-create: false
+
 shutdown:
   # How long a stopping node tries to transfer the leadership of its partitions.
   timeout: 10s

@@ -77,6 +77,7 @@ public record NodeConfig(
         TemporaryLimits temporary,
         PushHosts pushHosts,
         Security security,
+        LegacyRules legacy,
         Duration shutdownTimeout,
         Map<Setting, String> values) {
 
@@ -256,6 +257,7 @@ public record NodeConfig(
                 TemporaryLimits.of(read),
                 read.parse(Setting.PUSH_ALLOWED_HOSTS, PushHosts::parse),
                 security(read, bindHost.isEmpty() ? host : bindHost),
+                LegacyRules.of(read),
                 read.duration(Setting.SHUTDOWN_TIMEOUT),
                 Map.copyOf(values));
     }

@@ -101,6 +101,9 @@ public enum Setting {
     SECURITY_TOKENS_AUDIENCE("security.tokens.audience", "holdfast"),
     SECURITY_TOKENS_USER_CLAIM("security.tokens.user-claim", "sub"),
     SECURITY_TOKENS_USER_PREFIX("security.tokens.user-prefix", ""),
+    LEGACY_CUT_DELAYS("legacy.cut-delays", "false"),
+    LEGACY_OVERSIZED_PLACEHOLDERS("legacy.oversized-placeholders", "false"),
+    LEGACY_ROCKETMQ_LOOKUPS_CREATE("legacy.rocketmq-lookups-create", "false"),
     SHUTDOWN_TIMEOUT("shutdown.timeout", "10s");
 
     /** The key of a gateway's port. The ports that every node needs for itself are none. */

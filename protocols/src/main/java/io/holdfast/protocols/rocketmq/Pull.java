@@ -12,6 +12,7 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StoredRecord;
 import java.util.ArrayList;
@@ -71,17 +72,23 @@ record Pull(
                 .setWait(Durations.fromMillis(waitMs));
     }
 
-    Page page(ReadResponse read, long topicId, byte[] storeHost) {
+    Page page(ReadResponse read, long topicId, byte[] storeHost, OversizedRecords oversized) {
         List<RocketMqMessage> messages = new ArrayList<>();
         List<ByteString> encoded = new ArrayList<>();
         long next = read.getNextOffset();
         for (StoredRecord stored : read.getRecordsList()) {
-            if (messages.size() == messagesMax) {
+            boolean fits = stored.getRecord().getValue().size() <= BODY_BYTES_MAX;
+            if (messages.size() == messagesMax || (!fits && !messages.isEmpty())) {
                 next = stored.getOffset();
                 break;
             }
-            RocketMqMessage message = RocketMqMessage.of(topicId, deliverable(stored));
+            RocketMqMessage message = RocketMqMessage.of(topicId, stored);
             if (filter.condition().test(message.properties())) {
+                if (!fits) {
+                    Record instead = oversized.replacement(RocketMqNames.topic(topic), stored);
+                    message = RocketMqMessage.of(
+                            topicId, stored.toBuilder().setRecord(instead).build());
+                }
                 messages.add(message);
                 encoded.add(MessageCodec.encode(
                         message,
@@ -95,14 +102,6 @@ record Pull(
         return new Page(
                 answer(code, next, read.getLogStartOffset(), read.getHighWatermark(), ByteString.copyFrom(encoded)),
                 messages);
-    }
-
-    private static StoredRecord deliverable(StoredRecord stored) {
-        return stored.getRecord().getValue().size() <= BODY_BYTES_MAX
-                ? stored
-                : stored.toBuilder()
-                        .setRecord(OversizedRecords.placeholder(stored.getRecord()))
-                        .build();
     }
 
     /** The answer without messages, for a queue with these bounds. */

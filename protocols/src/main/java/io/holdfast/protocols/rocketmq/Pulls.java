@@ -2,6 +2,7 @@ package io.holdfast.protocols.rocketmq;
 
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.GatewayMetrics;
+import io.holdfast.node.gateway.OversizedRecords;
 import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.node.gateway.PulledPartition;
 import io.holdfast.node.request.RequestContext;
@@ -11,7 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Serves pulls. One that waits has no memory for messages, and counts for the memory of its connection. */
-record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Retries retries, GatewayMetrics metrics) {
+record Pulls(
+        PullGroups groups,
+        Heartbeats heartbeats,
+        QueueOffsets offsets,
+        Retries retries,
+        OversizedRecords oversized,
+        GatewayMetrics metrics) {
     private static final int PULL = 11;
     private static final int LITE_PULL = 361;
     private static final int COMMITS = 1;
@@ -109,7 +116,7 @@ record Pulls(PullGroups groups, Heartbeats heartbeats, QueueOffsets offsets, Ret
         }
         return queue.read(context, pull.read(), read -> {
             groups.checkRead(context, RocketMqNames.source(pull.topic())); // a permission can end during the wait
-            Pull.Page page = pull.page(read, queue.topicId(), session.storeHost());
+            Pull.Page page = pull.page(read, queue.topicId(), session.storeHost(), oversized);
 
             metrics.delivered(session.connection(), page.messages().size());
             return page.response();

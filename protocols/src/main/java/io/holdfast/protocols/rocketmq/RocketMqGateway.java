@@ -7,6 +7,7 @@ import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
+import io.holdfast.node.gateway.OversizedRecords;
 import io.holdfast.node.gateway.PullGroups;
 import java.util.Objects;
 
@@ -51,7 +52,9 @@ public final class RocketMqGateway implements CommandGateway {
         offsets.addTo(requests);
         retries.addTo(requests);
         new QueueLocks(groups).addTo(requests);
-        new Pulls(groups, heartbeats, offsets, retries, metrics).addTo(requests);
+        OversizedRecords oversized =
+                new OversizedRecords(gateway.config().legacy().sendsPlaceholders());
+        new Pulls(groups, heartbeats, offsets, retries, oversized, metrics).addTo(requests);
     }
 
     @Override

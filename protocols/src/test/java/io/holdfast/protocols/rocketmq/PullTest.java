@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.OversizedRecords;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.StoredRecord;
@@ -62,11 +63,26 @@ class PullTest {
     }
 
     @Test
-    void shouldMarkABodyThatNoFrameCanCarry() {
-        StoredRecord.Builder large = tagged(10, "a").toBuilder();
-        large.getRecordBuilder().setValue(UnsafeByteOperations.unsafeWrap(new byte[Pull.BODY_BYTES_MAX + 1]));
+    void shouldStopAtAWantedBodyThatNoFrameCanCarry() {
+        assertAnswer(
+                page(MessageFilter.ALL, 13, tagged(10, "a"), oversized(11), tagged(12, "a"))
+                        .response(),
+                Response.SUCCESS,
+                11);
+        assertThatThrownBy(() -> page(MessageFilter.ALL, 11, oversized(10)))
+                .matches(failure -> pull(MessageFilter.ALL).failed(failure).code() == Response.MESSAGE_ILLEGAL)
+                .hasMessageContaining("offset 10 of partition 0 of topic 't'");
+        assertAnswer(page(MessageFilter.parse("TAG", "b"), 11, oversized(10)).response(), Pull.NO_MATCH, 11);
+    }
 
-        Pull.Page page = page(MessageFilter.ALL, 11, large.build());
+    @Test
+    void shouldSendAPlaceholderIfTheSettingAsksForIt() {
+        ReadResponse read = ReadResponse.newBuilder()
+                .addRecords(oversized(10))
+                .setNextOffset(11)
+                .build();
+
+        Pull.Page page = pull(MessageFilter.ALL).page(read, 1, new byte[8], new OversizedRecords(true));
 
         assertThat(page.messages().get(0).properties())
                 .containsEntry("HOLDFAST_OMITTED_BYTES", Integer.toString(Pull.BODY_BYTES_MAX + 1));
@@ -127,7 +143,14 @@ class PullTest {
                                 .setNextOffset(next)
                                 .build(),
                         1,
-                        new byte[8]);
+                        new byte[8],
+                        new OversizedRecords(false));
+    }
+
+    private static StoredRecord oversized(long offset) {
+        StoredRecord.Builder large = tagged(offset, "a").toBuilder();
+        large.getRecordBuilder().setValue(UnsafeByteOperations.unsafeWrap(new byte[Pull.BODY_BYTES_MAX + 1]));
+        return large.build();
     }
 
     private static StoredRecord tagged(long offset, String tag) {
