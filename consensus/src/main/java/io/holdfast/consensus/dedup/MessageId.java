@@ -1,8 +1,12 @@
 package io.holdfast.consensus.dedup;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A message id, represented by the first 128 bits of its SHA-256, so that nobody can construct two ids with the same value.
@@ -27,6 +31,22 @@ public record MessageId(long high, long low) {
 
     public static MessageId read(ByteBuffer from) {
         return new MessageId(from.getLong(), from.getLong());
+    }
+
+    /** Reverses {@link #join}. */
+    public static List<MessageId> split(ByteString hashes) {
+        List<MessageId> ids = new ArrayList<>();
+        ByteBuffer from = hashes.asReadOnlyByteBuffer();
+        while (from.remaining() >= BYTES) {
+            ids.add(read(from));
+        }
+        return ids;
+    }
+
+    public static ByteString join(List<MessageId> ids) {
+        ByteBuffer hashes = ByteBuffer.allocate(ids.size() * BYTES);
+        ids.forEach(id -> id.write(hashes));
+        return UnsafeByteOperations.unsafeWrap(hashes.flip());
     }
 
     public void write(ByteBuffer to) {

@@ -22,8 +22,6 @@ import io.holdfast.internal.v1.RedrivenLetter;
 import io.holdfast.internal.v1.ScheduledBatch;
 import io.holdfast.internal.v1.StreamRefusal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -291,11 +289,7 @@ final class BatchApplier {
     }
 
     private static List<MessageId> ids(BatchHeader batch, int skip) {
-        List<MessageId> ids = new ArrayList<>();
-        ByteBuffer hashes = batch.getMessageIds().getHashes().asReadOnlyByteBuffer();
-        while (hashes.remaining() >= MessageId.BYTES) {
-            ids.add(MessageId.read(hashes));
-        }
+        List<MessageId> ids = MessageId.split(batch.getMessageIds().getHashes());
         return ids.subList(Math.min(skip, ids.size()), ids.size());
     }
 

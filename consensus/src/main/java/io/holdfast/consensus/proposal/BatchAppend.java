@@ -249,10 +249,9 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
     /** @param windowMs how long duplicates of an id are detected */
     public record Ids(List<MessageId> ids, long windowMs) {
         MessageIds toHeader() {
-            ByteBuffer hashes = ByteBuffer.allocate(ids.size() * MessageId.BYTES);
-            ids.forEach(id -> id.write(hashes));
+
             return MessageIds.newBuilder()
-                    .setHashes(UnsafeByteOperations.unsafeWrap(hashes.flip()))
+                    .setHashes(MessageId.join(ids))
                     .setWindowMs(windowMs)
                     .build();
         }

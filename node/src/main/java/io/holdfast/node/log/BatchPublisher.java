@@ -91,7 +91,7 @@ final class BatchPublisher {
     /**
      * Accepts a batch.
      *
-     * @param terms set by the sender
+     * @param terms set by the sender. Its ids are those of {@link NodeBatch#sendIds}
      * @param scheduled whether each record has a header with the time at which it is due, or with the group that prepares it
      */
     CompletableFuture<Taken> take(
@@ -137,8 +137,10 @@ final class BatchPublisher {
             RecordBatch batch,
             List<RecordBatch> parts,
             @Nullable Sequence sequence,
-            Terms terms,
+            Terms asked,
             boolean scheduled) {
+        Ids sendIds = asked.ids();
+        Terms terms = sendIds == null ? asked : asked.withIds(null);
         Long expectedOffset = terms.expectedOffset();
         long windowMs = dedupWindowMs(config(group));
         if (!parts.contains(batch)) {
@@ -150,7 +152,7 @@ final class BatchPublisher {
             }
             return split(group, batch, parts, sequence, terms);
         }
-        if (!scheduled && windowMs == 0) {
+        if (!scheduled && windowMs == 0 && sendIds == null) {
             return whole(group, batch, sequence, terms);
         }
         List<LogRecord> records = RecordConversion.decode(batch);
@@ -159,14 +161,14 @@ final class BatchPublisher {
             checkScheduled(records);
         }
         List<@Nullable Long> dueMs = scheduled ? dueTimes(records) : Collections.nCopies(records.size(), null);
-        Ids ids = new Ids(records.stream().map(BatchPublisher::id).toList(), windowMs);
-        if (windowMs == 0 || ids.ids().stream().allMatch(MessageId::isNone)) {
+        Ids ids = ids(records, windowMs, sendIds);
+        if (ids.windowMs() == 0 || ids.ids().stream().allMatch(MessageId::isNone)) {
             return scheduled
                     ? byRecord(group, batch, records, dueMs, sequence, terms, null)
                     : whole(group, batch, sequence, terms);
         }
         CompletableFuture<Void> answered = new CompletableFuture<>();
-        boolean alone = appends.leader(group).messageIds().enter(ids.ids(), windowMs, answered);
+        boolean alone = appends.leader(group).messageIds().enter(ids.ids(), ids.windowMs(), answered);
         boolean mustSplit = records.size() > 1 && (!alone || records.size() > IDS_PER_BATCH_MAX);
         CompletableFuture<Taken> taken;
         if (scheduled || (mustSplit && expectedOffset == null)) {
@@ -181,6 +183,19 @@ final class BatchPublisher {
         }
         taken.whenComplete((ok, failure) -> answered.complete(null));
         return taken;
+    }
+
+    /** In a topic with a dedup window, the message id of a record takes the place of its send id. */
+    private static Ids ids(List<LogRecord> records, long windowMs, @Nullable Ids sendIds) {
+        if (windowMs == 0 && sendIds != null) {
+            return sendIds;
+        }
+        List<MessageId> ids = new ArrayList<>(records.size());
+        for (int i = 0; i < records.size(); i++) {
+            MessageId own = id(records.get(i));
+            ids.add(own.isNone() && sendIds != null ? sendIds.ids().get(i) : own);
+        }
+        return new Ids(ids, windowMs);
     }
 
     /** Below feature level 3, a scheduled record is always part of a Raft command. Only a single record can exceed the limit. */

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.record.LogRecord;
 import io.holdfast.v1.PublishRequest;
@@ -12,15 +13,18 @@ import java.util.function.Supplier;
  *
  * @param header names the partition, and has no records
  * @param scheduled the same records with their due times; empty if they have none
+ * @param sendIds one for each record, or empty if none has one. The partition stores only the first record with an id. Unlike a message id, it
+ *     is no part of the record, so no copy or forwarded record has it
  * @param connections for the {@link ConnectionFence}, as they are at the time of an attempt
  */
 public record NodeBatch(
         PublishRequest header,
         List<LogRecord> records,
         List<Record> scheduled,
+        List<MessageId> sendIds,
         Supplier<List<ConnectionEpoch>> connections) {
     public NodeBatch withHeader(PublishRequest.Builder changed) {
-        return new NodeBatch(changed.build(), records, scheduled, connections);
+        return new NodeBatch(changed.build(), records, scheduled, sendIds, connections);
     }
 
     boolean isScheduled() {

@@ -6,11 +6,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
+import io.holdfast.consensus.proposal.BatchAppend.Ids;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConnectionEpoch;
@@ -41,6 +43,7 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TransactionRef;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,8 @@ public final class RecordPublisher {
     private static final Executor LATER = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
     private static final int LARGE_AT_ONCE = 2;
+    /** How long a partition without a dedup window knows the id of a send. */
+    private static final Duration SEND_IDS_WINDOW = Duration.ofMinutes(15);
 
     private final NodeContext node;
     private final AppendValidator appends;
@@ -301,8 +306,9 @@ public final class RecordPublisher {
     public CompletableFuture<List<PublishResult>> publishOwn(RequestContext context, NodeBatch batch) {
         PublishRequest header = batch.header();
         int bytes = bytesMax(batch.records());
-        if (large.isLarge(bytes) || !node.state().image().supports(FeatureLevel.THIRD)) {
-            // A large record must wait for its turn before it is copied. An older leader takes no encoded batch.
+        if ((large.isLarge(bytes) && batch.sendIds().isEmpty())
+                || !node.state().image().supports(FeatureLevel.THIRD)) {
+            // Not every leader lets a large encoded batch wait for its turn, and one of level 2 takes none.
             return publish(context, batch.toRequest()).thenApply(PublishResponse::getResultsList);
         }
         GroupId group = group(header);
@@ -314,12 +320,21 @@ public final class RecordPublisher {
                 .runBundled(
                         context,
                         group,
-                        () -> storeEncoded(context, group, header, encoded, batch.isScheduled(), connections.get()),
+                        () -> storeEncoded(
+                                context,
+                                group,
+                                header,
+                                bytes,
+                                encoded,
+                                batch.isScheduled(),
+                                batch.sendIds(),
+                                connections.get()),
                         NodeProducerServiceGrpc.getPublishEncodedMethod(),
                         () -> PublishEncodedRequest.newBuilder()
                                 .setHeader(header)
                                 .setBatch(UnsafeByteOperations.unsafeWrap(encoded.get()))
                                 .setScheduled(batch.isScheduled())
+                                .setSendIds(MessageId.join(batch.sendIds()))
                                 .addAllConnections(connections.get())
                                 .build())
                 .thenApply(PublishEncodedResponse::getResultsList);
@@ -332,8 +347,10 @@ public final class RecordPublisher {
                 context,
                 group(header),
                 header,
+                request.getBatch().size(),
                 request.getBatch()::asReadOnlyByteBuffer,
                 request.getScheduled(),
+                MessageId.split(request.getSendIds()),
                 request.getConnectionsList());
     }
 
@@ -350,15 +367,28 @@ public final class RecordPublisher {
             RequestContext context,
             GroupId group,
             PublishRequest header,
+            int bytes,
             Supplier<ByteBuffer> batch,
             boolean scheduled,
+            List<MessageId> sendIds,
             List<ConnectionEpoch> connections) {
         appends.leader(group);
-        return fence.append(
-                        connections,
-                        terms(context, header),
-                        terms -> store(
-                                context, transaction(header), group, batch.get(), scheduled, sequence(header), terms))
+        Terms asked = terms(context, header)
+                .withAdmitted(large.isLarge(bytes))
+                .withIds(sendIds.isEmpty() ? null : new Ids(sendIds, SEND_IDS_WINDOW.toMillis()));
+        return large.run(
+                        bytes,
+                        () -> fence.append(
+                                connections,
+                                asked,
+                                terms -> store(
+                                        context,
+                                        transaction(header),
+                                        group,
+                                        batch.get(),
+                                        scheduled,
+                                        sequence(header),
+                                        terms)))
                 .thenApply(stored -> PublishEncodedResponse.newBuilder()
                         .addAllResults(stored.getResultsList())
                         .build());

@@ -16,8 +16,15 @@ public interface BrokerChannel {
     /**
      * The messages of a channel reach each queue in their order. The future fails only if the client is at fault: the exchange does not
      * exist, the permission is missing, or the message is invalid.
+     *
+     * @param sendId the same for a send that a client repeats at any node, and never for another send or another user. Logged queues and
+     *     topics store it once. Null if the protocol has no such id
      */
-    CompletableFuture<Published> publish(BrokerMessage message);
+    CompletableFuture<Published> publish(BrokerMessage message, @Nullable String sendId);
+
+    default CompletableFuture<Published> publish(BrokerMessage message) {
+        return publish(message, null);
+    }
 
     /** Null, or a future before whose completion the caller must publish nothing more, nor collect messages for a commit. */
     @Nullable

@@ -105,7 +105,7 @@ final class ProduceBatch {
                                                 .addAllRecords(Lists.transform(places, request::getRecords))
                                                 .build())
                                 .thenApply(PublishResponse::getResultsList)
-                        : publisher.publishOwn(context, new NodeBatch(header, records, List.of(), List::of)))
+                        : publisher.publishOwn(context, new NodeBatch(header, records, List.of(), List.of(), List::of)))
                 .exceptionally(failure -> Collections.nCopies(
                         records.size(),
                         PublishResult.newBuilder()

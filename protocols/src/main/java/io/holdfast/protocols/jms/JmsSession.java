@@ -32,6 +32,7 @@ public final class JmsSession {
     final String clientId;
     final Set<JmsConsumer> consumers = new HashSet<>();
     private final BrokerSession broker;
+    private final String user;
     private final JmsDeclarations declarations;
     private final Set<CompletableFuture<?>> commits = ConcurrentHashMap.newKeySet();
     private boolean isClosed;
@@ -40,6 +41,7 @@ public final class JmsSession {
         this.connection = connection;
         this.broker = broker;
         this.clientId = clientId;
+        user = connection.context().principal().toString();
         metrics = shared.metrics();
         channel = broker.newChannel(connection.consumers());
         memory = shared.memory().newShare(connection.socket()::owner);
@@ -76,14 +78,19 @@ public final class JmsSession {
      * Only while the protocol handles a command. Completes when the message is stored, or is a part of the transaction, of
      * which the call must be a {@link JmsTransaction#step}.
      *
+     * @param sendId the same if the client repeats this send after a failover, and never for another send; null if it has none. A transaction
+     *     needs none: its messages are not stored before the commit, which no client repeats
      * @return false if an address of RabbitMQ leads to no queue
      */
     public CompletableFuture<Boolean> send(
-            JmsDestination to, JmsMessage.Builder content, @Nullable JmsTransaction transaction) {
+            JmsDestination to,
+            JmsMessage.Builder content,
+            @Nullable String sendId,
+            @Nullable JmsTransaction transaction) {
         BrokerMessage message = content.build(to, clientId);
         long bytes = content.heapBytes();
         CompletableFuture<Void> ready = declarations.prepare(to);
-        Function<Void, CompletableFuture<Boolean>> publish = ok -> publish(to, message, bytes, transaction);
+        Function<Void, CompletableFuture<Boolean>> publish = ok -> publish(to, message, bytes, sendId, transaction);
         CompletableFuture<CompletableFuture<Boolean>> begun =
                 ready.isDone() ? ready.thenApply(publish) : ready.thenApplyAsync(publish, connection.loop());
         CompletableFuture<Boolean> stored = begun.thenCompose(Function.identity());
@@ -97,7 +104,11 @@ public final class JmsSession {
     }
 
     private CompletableFuture<Boolean> publish(
-            JmsDestination to, BrokerMessage message, long bytes, @Nullable JmsTransaction transaction) {
+            JmsDestination to,
+            BrokerMessage message,
+            long bytes,
+            @Nullable String sendId,
+            @Nullable JmsTransaction transaction) {
         metrics.published(connection, 1);
         if (isClosed) {
             throw Refusal.invalid("connect again: the connection is closed");
@@ -106,21 +117,22 @@ public final class JmsSession {
             transaction.add(message, bytes);
             return CompletableFuture.completedFuture(true);
         }
-        return channel.publish(message).thenApply(result -> switch (result) {
-            case STORED -> true;
-            case UNROUTED -> {
-                if (to.kind() != JmsDestination.Kind.EXCHANGE && !to.isTopic()) {
-                    throw JmsDeclarations.missing(to);
-                }
-                yield to.kind() != JmsDestination.Kind.EXCHANGE;
-            }
-            case REJECTED, NOT_STORED ->
-                throw Refusal.of(
-                                ErrorReason.ERROR_REASON_TOPIC_FULL,
-                                "send the message again later: a queue of '" + to.name()
-                                        + "' is full, or has not confirmed it in time")
-                        .withUnknownOutcome();
-        });
+        return channel.publish(message, sendId == null ? null : user + "\n" + sendId)
+                .thenApply(result -> switch (result) {
+                    case STORED -> true;
+                    case UNROUTED -> {
+                        if (to.kind() != JmsDestination.Kind.EXCHANGE && !to.isTopic()) {
+                            throw JmsDeclarations.missing(to);
+                        }
+                        yield to.kind() != JmsDestination.Kind.EXCHANGE;
+                    }
+                    case REJECTED, NOT_STORED ->
+                        throw Refusal.of(
+                                        ErrorReason.ERROR_REASON_TOPIC_FULL,
+                                        "send the message again later: a queue of '" + to.name()
+                                                + "' is full, or has not confirmed it in time")
+                                .withUnknownOutcome();
+                });
     }
 
     /** Each commit has a channel of its own, so that the sessions of a connection do not wait for each other. */

@@ -37,12 +37,14 @@ final class PartitionWriteQueue {
         return waiting.isEmpty();
     }
 
-    /** Whether the waiting messages are few and small, and have no due times. */
+    /** Whether the waiting messages are few and small, and have no due times or send ids. */
     boolean isQuick() {
         long bytes = 0;
         for (PendingRecord message : waiting) {
             bytes += message.bytesInBatch();
-            if (bytes > QUICK_BYTES_MAX || message.isScheduled()) {
+            if (bytes > QUICK_BYTES_MAX
+                    || message.isScheduled()
+                    || !message.sendId().isNone()) {
                 return false;
             }
         }

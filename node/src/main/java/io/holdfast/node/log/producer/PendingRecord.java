@@ -1,6 +1,7 @@
 package io.holdfast.node.log.producer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param subject null for the message of a declared queue
  * @param record as it is stored, with the headers of its subjects
  * @param scheduled the request's record if it has a due time, which a header alone does not give it
+ * @param sendId see {@link io.holdfast.node.log.NodeBatch}
  * @param onResult called once, with the place or the error
  * @param isResultQuick whether {@code onResult} of a stored message neither blocks nor takes long, so that a thread of Raft may call it
  * @param ticket null if the failure of an earlier message does not concern this one
@@ -27,6 +29,7 @@ record PendingRecord(
         @Nullable Subject subject,
         LogRecord record,
         @Nullable Record scheduled,
+        MessageId sendId,
         Consumer<PublishResult> onResult,
         boolean isResultQuick,
         PublisherOrder.@Nullable Ticket ticket,
@@ -42,7 +45,7 @@ record PendingRecord(
     }
 
     PendingRecord withOnResult(Consumer<PublishResult> other) {
-        return new PendingRecord(subject, record, scheduled, other, isResultQuick, ticket, placement);
+        return new PendingRecord(subject, record, scheduled, sendId, other, isResultQuick, ticket, placement);
     }
 
     boolean followsPrevious() {

@@ -1,7 +1,10 @@
 package io.holdfast.node.log.producer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.request.Errors;
@@ -67,7 +70,7 @@ public final class SessionWrites {
             LogRecord record,
             @Nullable Record scheduled,
             Consumer<PublishResult> onResult) {
-        add(home, subject, record, scheduled, onResult, false, null);
+        add(home, subject, record, scheduled, null, onResult, false, null);
     }
 
     public void add(
@@ -75,6 +78,7 @@ public final class SessionWrites {
             @Nullable Subject subject,
             LogRecord record,
             @Nullable Record scheduled,
+            @Nullable String sendId,
             Consumer<PublishResult> onResult,
             boolean isResultQuick,
             PublisherOrder.@Nullable Ticket ticket) {
@@ -86,6 +90,7 @@ public final class SessionWrites {
                         subject,
                         record,
                         scheduled,
+                        sendId == null ? MessageId.NONE : MessageId.of(sendId.getBytes(UTF_8)),
                         result -> {
                             (result.hasError() ? producer.notStored : producer.stored).inc();
                             try {
@@ -149,6 +154,7 @@ public final class SessionWrites {
                     null,
                     records.get(i),
                     scheduled,
+                    MessageId.NONE,
                     onResult,
                     true,
                     ticket,

@@ -3,6 +3,7 @@ package io.holdfast.node.log.producer;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.Timer;
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.internal.v1.ConnectionEpoch;
@@ -239,7 +240,7 @@ final class TopicWriter {
         // The result comes on an event loop or on the thread that applies entries, which must not deliver messages.
         resources
                 .sender
-                .send(new NodeBatch(request.build(), records, scheduled, () -> connections(batch)))
+                .send(new NodeBatch(request.build(), records, scheduled, sendIds(batch), () -> connections(batch)))
                 .thenAccept(results -> {
                     if (areQuick(batch, results)) {
                         for (int i = 0; i < batch.size(); i++) {
@@ -250,6 +251,12 @@ final class TopicWriter {
                         resources.executor.execute(() -> answered(line, row, batch, results, sinceNanos));
                     }
                 });
+    }
+
+    private static List<MessageId> sendIds(List<PendingRecord> batch) {
+        return batch.stream().allMatch(message -> message.sendId().isNone())
+                ? List.of()
+                : batch.stream().map(PendingRecord::sendId).toList();
     }
 
     private static List<ConnectionEpoch> connections(List<PendingRecord> batch) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.log.producer;
 
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.NodeBatch;
 import io.holdfast.record.LogRecord;
@@ -45,7 +46,8 @@ public final class TransactionSender {
             TopicRow topic, @Nullable Subject subject, LogRecord record, @Nullable Record scheduled) {
         CompletableFuture<PublishResult> result = new CompletableFuture<>();
         writers.computeIfAbsent(topic.getTopicId(), id -> new TopicWriter(topic, resources))
-                .add(new PendingRecord(subject, record, scheduled, result::complete, false, null, null));
+                .add(new PendingRecord(
+                        subject, record, scheduled, MessageId.NONE, result::complete, false, null, null));
         return result;
     }
 

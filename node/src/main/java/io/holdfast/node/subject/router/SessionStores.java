@@ -72,7 +72,7 @@ final class SessionStores {
             }
             inTopic.accept(known);
         });
-        writes.add(topic, message.subject(), stored, null, result::complete, false, ticket);
+        writes.add(topic, message.subject(), stored, null, null, result::complete, false, ticket);
         if (routed == null) {
             return done;
         }

@@ -66,9 +66,10 @@ public final class TopicSender implements PausableSender {
             @Nullable Subject subject,
             LogRecord record,
             @Nullable Record scheduled,
+            @Nullable String sendId,
             Consumer<PublishResult> onResult,
             boolean isResultQuick) {
-        writes.add(topic, subject, record, scheduled, onResult, isResultQuick, null);
+        writes.add(topic, subject, record, scheduled, sendId, onResult, isResultQuick, null);
         pauses.forMemory(writes.room());
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.build.Seeds;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
@@ -70,6 +71,7 @@ class TopicWriterTest {
                 Subject.parse(subject),
                 new LogRecord(1, null, value.getBytes(UTF_8)),
                 null,
+                MessageId.NONE,
                 result -> assertThat(results.put(value, result)).isNull(),
                 areResultsQuick,
                 ticket,
@@ -82,6 +84,7 @@ class TopicWriterTest {
                         null,
                         new LogRecord(1, new byte[] {(byte) i}, new byte[bytes]),
                         null,
+                        MessageId.NONE,
                         result -> {},
                         false,
                         null,

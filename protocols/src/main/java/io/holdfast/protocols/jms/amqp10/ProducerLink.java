@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A link that publishes to its target, or without one to the address in each message. */
 final class ProducerLink extends IncomingLink {
+    private static final String QPID_JMS = "qpid-jms:sender:";
+
     private final Target target;
     private @Nullable JmsDestination destination;
 
@@ -47,7 +49,23 @@ final class ProducerLink extends IncomingLink {
     CompletableFuture<DeliveryState> handle(byte[] message, @Nullable JmsTransaction transaction) {
         SentSections sections = new SentSections(message);
         return context.jms
-                .send(destination == null ? sections.to() : destination, sections.toJms(), transaction)
+                .send(
+                        destination == null ? sections.to() : destination,
+                        sections.toJms(),
+                        sendId(sections),
+                        transaction)
                 .thenApply(isRouted -> isRouted ? Accepted.getInstance() : Released.getInstance());
+    }
+
+    /**
+     * Qpid JMS makes the id of a message from that of its producer, which the link's name has too, and the number of the send. Any other id can
+     * be that of a forwarded message.
+     */
+    private @Nullable String sendId(SentSections sections) {
+        String id = sections.durableId();
+        int dash = id == null ? -1 : id.lastIndexOf('-');
+        return id != null && dash > 0 && receiver.getName().startsWith(QPID_JMS + id.substring(0, dash) + ":")
+                ? id
+                : null;
     }
 }

@@ -111,6 +111,12 @@ final class SentSections {
         return annotations.get(name) instanceof Number number ? number.longValue() : 0;
     }
 
+    /** Null unless the message is durable, and its id is a text. */
+    @Nullable
+    String durableId() {
+        return header.isDurable() && properties.getMessageId() instanceof String id ? id : null;
+    }
+
     JmsMessage.Builder toJms() {
         JmsBody kind = bodyKind();
         long now = WallClock.millis();

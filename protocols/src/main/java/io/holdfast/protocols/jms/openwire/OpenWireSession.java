@@ -27,6 +27,7 @@ import org.apache.activemq.command.DataStructure;
 import org.apache.activemq.command.DestinationInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.MessagePull;
 import org.apache.activemq.command.ProducerAck;
 import org.apache.activemq.command.ProducerId;
@@ -165,7 +166,20 @@ final class OpenWireSession {
         return output.connection.handleInflated(
                 OpenWireCodec.bytes(message.getContent()).size(),
                 content.bodyBytes(),
-                () -> jms.send(OpenWireMessages.destination(message.getDestination()), content, transaction));
+                () -> jms.send(
+                        OpenWireMessages.destination(message.getDestination()), content, sendId(message), transaction));
+    }
+
+    /**
+     * The client numbers each send of a producer, even if the message is forwarded, is used again, or has a disabled id. With {@code failover:}, it
+     * repeats the sends that lack their answer, and with {@code trackMessages} also others.
+     */
+    private @Nullable String sendId(Message message) {
+        MessageId id = message.getMessageId();
+        boolean isOwn = id.getProducerId().equals(message.getProducerId());
+        return output.reconnects && isOwn && (message.isPersistent() || message.isResponseRequired())
+                ? id.getProducerId() + ":" + id.getProducerSequenceId() + ":" + message.getTimestamp()
+                : null;
     }
 
     private CompletableFuture<?> consume(ConsumerInfo info) {

@@ -36,10 +36,10 @@ final class ChannelPublisher {
     }
 
     /** Fails only if the client is at fault. It can complete on a thread of Raft, so what follows must not block. */
-    CompletableFuture<PublishOutcome> publish(BrokerMessage message) {
+    CompletableFuture<PublishOutcome> publish(BrokerMessage message, @Nullable String sendId) {
         CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
         CompletableFuture<Void> proof = parts.router().recentMetadata().prove();
-        FutureSequencer.Step step = () -> copySender.send(() -> validator.admit(message, proof), outcome, true);
+        FutureSequencer.Step step = () -> copySender.send(() -> validator.admit(message, proof), sendId, outcome, true);
         boolean sharesProof = unprovenBytes.get() > 0
                 || (!proof.isDone() && parts.router().recentMetadata().isTooSlow());
         sequencer.add(sharesProof ? counted(step, MessageSizes.bytes(message)) : step);

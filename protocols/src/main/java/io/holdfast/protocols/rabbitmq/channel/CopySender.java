@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.message.BrokerChannel;
+import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.subject.router.TopicSender;
 import io.holdfast.node.task.FutureSequencer;
@@ -75,16 +76,20 @@ final class CopySender {
      */
     CompletableFuture<Void> send(
             Supplier<CompletableFuture<List<MessageCopy>>> plan, CompletableFuture<PublishOutcome> outcome) {
-        return send(plan, outcome, false);
+        return send(plan, null, outcome, false);
     }
 
-    /** @param isOutcomeQuick whether all that follows the outcome may run on a thread that must not block */
+    /**
+     * @param sendId see {@link BrokerChannel#publish(BrokerMessage, String)}
+     * @param isOutcomeQuick whether all that follows the outcome may run on a thread that must not block
+     */
     CompletableFuture<Void> send(
             Supplier<CompletableFuture<List<MessageCopy>>> plan,
+            @Nullable String sendId,
             CompletableFuture<PublishOutcome> outcome,
             boolean isOutcomeQuick) {
         return DONE.thenCompose(ok -> plan.get())
-                .thenCompose(copies -> new PendingSend(copies, outcome, true, isOutcomeQuick).proceed())
+                .thenCompose(copies -> new PendingSend(copies, sendId, outcome, true, isOutcomeQuick).proceed())
                 .exceptionally(failure -> {
                     outcome.completeExceptionally(failure);
                     return null;
@@ -94,7 +99,7 @@ final class CopySender {
     /** For a publisher that cannot wait: without memory, a copy fails. The future never does. */
     CompletableFuture<PublishOutcome> sendAtOnce(List<MessageCopy> copies) {
         CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
-        new PendingSend(copies, outcome, false, false).proceed();
+        new PendingSend(copies, null, outcome, false, false).proceed();
         return outcome;
     }
 
@@ -116,6 +121,7 @@ final class CopySender {
 
     private final class PendingSend {
         private final List<MessageCopy> copies;
+        private final @Nullable String sendId;
         private final CompletableFuture<PublishOutcome> outcome;
         private final boolean mayWait;
         private final boolean isOutcomeQuick;
@@ -130,10 +136,12 @@ final class CopySender {
 
         PendingSend(
                 List<MessageCopy> copies,
+                @Nullable String sendId,
                 CompletableFuture<PublishOutcome> outcome,
                 boolean mayWait,
                 boolean isOutcomeQuick) {
             this.copies = copies;
+            this.sendId = sendId;
             this.outcome = outcome;
             this.mayWait = mayWait;
             this.isOutcomeQuick = isOutcomeQuick;
@@ -190,6 +198,7 @@ final class CopySender {
                     copy.subject(),
                     copy.record(),
                     copy.scheduled(),
+                    sendId,
                     result -> {
                         Supplier<CompletableFuture<PublishOutcome>> whenFull = copy.whenFull();
                         if (whenFull != null && result.getError().getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL) {

@@ -35,7 +35,7 @@ final class PublishOperation implements Operation<PublishToExchangeRequest, Publ
                 request.getHeadersMap(),
                 request.getBody());
         return new ChannelPublisher(parts, () -> context, DeclaredNames.namespace(request.getNamespace()), true)
-                .publish(message)
+                .publish(message, null)
                 .thenApply(outcome -> {
                     parts.metrics().published(outcome);
                     outcome.checkNotLost();

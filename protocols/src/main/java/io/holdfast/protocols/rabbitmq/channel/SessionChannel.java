@@ -43,10 +43,10 @@ final class SessionChannel implements BrokerChannel {
     }
 
     @Override
-    public CompletableFuture<Published> publish(BrokerMessage message) {
+    public CompletableFuture<Published> publish(BrokerMessage message, @Nullable String sendId) {
         try {
             return publisher
-                    .publish(withReplyAddress(message))
+                    .publish(withReplyAddress(message), sendId)
                     .thenApply(PublishOutcome::checkWritable)
                     .thenApply(parts.metrics()::published);
         } catch (Refusal refusal) {

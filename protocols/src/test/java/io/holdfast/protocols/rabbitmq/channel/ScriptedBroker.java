@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A broker whose calls complete when a test says so. */
 public final class ScriptedBroker {
@@ -147,7 +148,7 @@ public final class ScriptedBroker {
         }
 
         @Override
-        public CompletableFuture<BrokerSession.Published> publish(BrokerMessage message) {
+        public CompletableFuture<BrokerSession.Published> publish(BrokerMessage message, @Nullable String sendId) {
             calls.add("publish " + message.routingKey());
             CompletableFuture<BrokerSession.Published> result = new CompletableFuture<>();
             publishes.add(result);
