@@ -253,6 +253,9 @@ temporary:
   # Heap for the messages of all temporary queues that were declared on this node. The last eighth is reserved for small queues,
   # and for users who hold little.
   node-memory: 128MiB
+  # What happens to persistent messages for a slow subscriber of JMS or STOMP that is not durable. false: their publishers wait.
+  # true: the subscriber loses the oldest ones, which become dead letters.
+  evict-persistent: false
 
 push:
   # Hosts to which queue groups may send their records, separated by commas: HOST, HOST:PORT, *.DOMAIN, or * for all. Without a

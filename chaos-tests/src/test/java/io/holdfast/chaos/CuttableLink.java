@@ -16,6 +16,7 @@ final class CuttableLink implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isCut;
+    private volatile boolean losesAnswers;
 
     CuttableLink(String address) throws IOException {
         HostAndPort node = HostAndPort.fromString(address);
@@ -25,22 +26,22 @@ final class CuttableLink implements AutoCloseable {
                 threads.submit(() -> {
                     try (client;
                             Socket server = new Socket(node.getHost(), node.getPort())) {
-                        threads.submit(() -> pass(server, client));
-                        return pass(client, server);
+                        threads.submit(() -> pass(server, client, true));
+                        return pass(client, server, false);
                     }
                 });
             }
         });
     }
 
-    private Void pass(Socket from, Socket to) throws IOException {
+    private Void pass(Socket from, Socket to, boolean isAnswer) throws IOException {
         open.add(from);
         try (from;
                 to) {
             byte[] bytes = new byte[1 << 16];
             boolean hasLost = false;
             for (int count; (count = from.getInputStream().read(bytes)) > 0; ) {
-                hasLost |= isCut;
+                hasLost |= isCut || (isAnswer && losesAnswers);
                 to.getOutputStream().write(bytes, 0, hasLost ? 0 : count);
             }
             return null;
@@ -57,8 +58,14 @@ final class CuttableLink implements AutoCloseable {
         isCut = true;
     }
 
+    /** Only the bytes from the node vanish. */
+    void cutAnswers() {
+        losesAnswers = true;
+    }
+
     void mend() throws IOException {
         isCut = false;
+        losesAnswers = false;
         for (Socket socket : open) {
             socket.close();
         }

@@ -1,5 +1,7 @@
 package io.holdfast.chaos;
 
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,21 +10,27 @@ import io.holdfast.chaos.workload.JmsLibrary;
 import io.holdfast.client.QueueDeclaration;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
+import jakarta.jms.Destination;
 import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import jakarta.jms.XAConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.XATransactionId;
+import org.apache.activemq.transport.failover.FailoverTransport;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Source;
@@ -39,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections of JMS in the registry, and after bad input. */
 class JmsConnectionsIT extends JmsServers {
@@ -207,6 +216,94 @@ class JmsConnectionsIT extends JmsServers {
         later.createProducer(queue).send(with(later, "last", "AMQ_SCHEDULED_DELAY", delayMs));
 
         assertThat(texts(later.createConsumer(queue), 3)).containsExactly("first", "once", "last");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OPENWIRE, queue, 1",
+        "OPENWIRE, topic, 1",
+        "OPENWIRE, queue, 3000000",
+        "OPENWIRE, delayed, 1",
+        "QPID, queue, 1",
+        "QPID, topic, 1"
+    })
+    void shouldStoreASendOnceThatTheClientRepeatsAtAnotherNode(JmsLibrary library, String kind, int size)
+            throws Exception {
+        Session reader =
+                new Target(library, true).connect("?jms.clientID=" + newName()).createSession();
+        Destination to = kind.equals("topic") ? reader.createTopic(newName()) : reader.createQueue(newName());
+        MessageConsumer consumer =
+                to instanceof Topic topic ? reader.createDurableSubscriber(topic, "s") : reader.createConsumer(to);
+        CuttableLink link = keep(new CuttableLink(new Target(library, true).address()));
+        Session session = failingOver(library, link, "").createSession();
+        MessageProducer producer = session.createProducer(to);
+        Message message = with(session, "x".repeat(size), "AMQ_SCHEDULED_DELAY", kind.equals("delayed") ? 1 : 0);
+
+        link.cutAnswers();
+        FutureTask<?> send = new FutureTask<>(() -> {
+            producer.send(message);
+            return null;
+        });
+        new Thread(send).start();
+        Message first = next(consumer);
+        link.close();
+        send.get();
+        producer.send(message);
+        producer.send(first);
+        producer.setDisableMessageID(true);
+        producer.setDisableMessageTimestamp(true);
+        producer.send(message);
+        producer.send(message);
+        producer.send(with(session, "last", "AMQ_SCHEDULED_DELAY", kind.equals("delayed") ? 1 : 0));
+
+        assertThat(texts(consumer, 5)).map(String::length).containsExactly(size, size, size, size, "last".length());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStoreTheTrackedSendsOnceThatTheClientRepeats(boolean isTransacted) throws Exception {
+        CuttableLink link = keep(new CuttableLink(cluster.openWireAddress(1)));
+        ActiveMQConnection connection = (ActiveMQConnection)
+                failingOver(JmsLibrary.OPENWIRE, link, "&trackMessages=true&jms.useAsyncSend=true");
+        Session session =
+                connection.createSession(isTransacted ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
+        Queue queue = session.createQueue(newName());
+        MessageConsumer consumer =
+                new Target(JmsLibrary.OPENWIRE, true).session().createConsumer(queue);
+        MessageProducer producer = session.createProducer(queue);
+        Message message = session.createTextMessage("again");
+        if (isTransacted) {
+            producer.send(message);
+            session.rollback();
+        }
+        for (int i = 0; i < 40; i++) {
+            if (i == 20) {
+                link.cut();
+            }
+            producer.send(message);
+        }
+
+        link.close();
+        FailoverTransport transport = connection.getTransport().narrow(FailoverTransport.class);
+        await(
+                "the failover",
+                PATIENCE,
+                () -> String.valueOf(transport.getConnectedTransportURI()).contains(cluster.openWireAddress(2)));
+        session.createProducer(queue).send(session.createTextMessage("last"));
+        if (isTransacted) {
+            session.commit();
+        }
+
+        assertThat(texts(consumer, 41)).containsOnlyOnce("last").endsWith("last");
+    }
+
+    /** It uses node 2 after the link. */
+    private Connection failingOver(JmsLibrary library, CuttableLink link, String options) throws Exception {
+        boolean isQpid = library == JmsLibrary.QPID;
+        return keep(library.failover(
+                        List.of(link.address(), isQpid ? cluster.amqpAddress(2) : cluster.openWireAddress(2)),
+                        (isQpid ? "?failover.randomize=false" : "?randomize=false") + options)
+                .createConnection());
     }
 
     private void reconnect(Target target, String clientId, String connectionId) throws Exception {

@@ -14,12 +14,14 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.Topic;
 import java.lang.annotation.Target;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -177,20 +179,73 @@ class JmsTopicsIT extends JmsServers {
     }
 
     @Test
-    void shouldMakeDeadLettersOfWhatAHangingSubscriberLoses() throws Exception {
+    void shouldRefuseAPersistentMessageForWhichAHangingSubscriberHasNoRoom() throws Exception {
         Target target = new Target(JmsLibrary.OPENWIRE, true);
         Session session = target.session();
         Topic topic = session.createTopic(newName());
         MessageConsumer hanging =
                 target.connect("?jms.prefetchPolicy.all=0").createSession().createConsumer(topic);
-
         String third = "x".repeat(TEMPORARY_QUEUE_BYTES / 3);
-        send(session, topic, "a" + third, "b" + third, "c" + third, "too large" + third.repeat(3));
 
-        assertThat(texts(hanging, 2)).map(text -> text.charAt(0)).containsExactly('b', 'c');
-        assertThat(texts(deadLettersOf(session, topic), 2))
-                .map(text -> text.charAt(0))
-                .containsExactlyInAnyOrder('a', 't');
+        send(session, topic, "a" + third, "b" + third);
+
+        for (String text : List.of(third, third.repeat(4))) {
+            assertThatThrownBy(() -> send(session, topic, text)).isInstanceOf(ResourceAllocationException.class);
+        }
+        assertThat(texts(hanging, 2)).map(text -> text.charAt(0)).containsExactly('a', 'b');
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"waiting", "asynchronous", "transacted", "STOMP"})
+    void shouldLetAPublisherWaitForASlowSubscriber(String publisher) throws Exception {
+        Target target = new Target(JmsLibrary.OPENWIRE, true);
+        Session session = target.connect("?jms.useAsyncSend=" + publisher.equals("asynchronous"))
+                .createSession(publisher.equals("transacted") ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE);
+        Topic topic = session.createTopic(newName());
+        MessageConsumer slow =
+                target.connect("?jms.prefetchPolicy.all=0").createSession().createConsumer(topic);
+        MessageConsumer quick = target.session().createConsumer(topic);
+        String padding = " ".repeat(TEMPORARY_QUEUE_BYTES / 20);
+        StompWire stomp = target.stomp();
+        FutureTask<?> sends = new FutureTask<>(() -> {
+            for (String number : numbered(30)) {
+                if (publisher.equals("STOMP")) {
+                    stomp.confirmed(
+                            "SEND",
+                            number + padding,
+                            "destination:/topic/" + topic.getTopicName(),
+                            "persistent:true",
+                            "amq-msg-type:text");
+                } else {
+                    send(session, topic, number + padding);
+                }
+            }
+            if (session.getTransacted()) {
+                session.commit();
+            }
+            return null;
+        });
+
+        new Thread(sends).start();
+        texts(quick, 15);
+
+        assertThat(texts(slow, 30)).map(String::trim).containsExactly(numbered(30));
+        sends.get();
+    }
+
+    /** Such a client acknowledges only after half of its prefetch, which is more than the queue has room for. */
+    @ParameterizedTest
+    @MethodSource("openWire")
+    void shouldNotWaitForTheAcknowledgementsOfASubscriber(Target target) throws Exception {
+        Session session = target.session(Session.DUPS_OK_ACKNOWLEDGE);
+        Topic topic = session.createTopic(newName());
+        MessageConsumer subscriber = session.createConsumer(topic);
+        String text = "x".repeat(TEMPORARY_QUEUE_BYTES / 3);
+
+        for (int i = 0; i < 4; i++) {
+            send(session, topic, text);
+            assertThat(text(next(subscriber))).hasSameSizeAs(text);
+        }
     }
 
     @ParameterizedTest

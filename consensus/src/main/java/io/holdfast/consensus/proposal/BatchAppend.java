@@ -249,7 +249,6 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
     /** @param windowMs how long duplicates of an id are detected */
     public record Ids(List<MessageId> ids, long windowMs) {
         MessageIds toHeader() {
-
             return MessageIds.newBuilder()
                     .setHashes(MessageId.join(ids))
                     .setWindowMs(windowMs)

@@ -92,6 +92,7 @@ public enum Setting {
     LIVE_NODE_PENDING("live.node-pending", "128MiB"),
     TEMPORARY_QUEUE_MEMORY("temporary.queue-memory", "64MiB"),
     TEMPORARY_NODE_MEMORY("temporary.node-memory", "128MiB"),
+    TEMPORARY_EVICT_PERSISTENT("temporary.evict-persistent", "false"),
     PUSH_ALLOWED_HOSTS("push.allowed-hosts", ""),
     SECURITY("security", ""),
     SECURITY_CERTIFICATES("security.certificates", ""),

@@ -37,7 +37,7 @@ public final class ActiveMqQueues {
         return OF_SUBSCRIPTION.equals(queue.getArgumentsOrDefault(RULES, TypedValues.NULL));
     }
 
-    /** For the temporary queue of a topic's subscriber. It evicts its oldest messages when it is full, and never fails a publisher. */
+    /** For the temporary queue of a topic's subscriber. When it is full, it evicts the oldest messages that are not persistent. */
     public static CompletableFuture<Declared> declareSubscriber(
             BrokerDeclarations broker, DeclaredView view, QueueDeclaration.Builder queue, QueuePurpose purpose) {
         return declareTemporary(

@@ -111,7 +111,7 @@ public record QueueSettings(
                 || (bytesMax != null && message.body().size() > bytesMax);
     }
 
-    /** Whether a temporary queue loses messages for which it has no room, instead of failing their publishers. Cheap enough for each message. */
+    /** Whether a temporary queue can lose messages for which it has no room, instead of failing their publishers. Cheap enough for each message. */
     public static boolean mayLoseMessages(QueueDeclaration declaration) {
         return ActiveMqQueues.isSubscription(declaration);
     }

@@ -1,6 +1,8 @@
 package io.holdfast.protocols.jms.openwire;
 
 import com.google.common.hash.Hashing;
+import com.google.common.math.IntMath;
+import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
@@ -51,6 +53,12 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
     private final ConsumerId id;
     private final JmsDestination source;
     private final boolean isBrowser;
+    /**
+     * A subscriber that is not durable never gets a message again. Its client can acknowledge only after half of a large prefetch, so the queue
+     * must not hold these messages.
+     */
+    private final boolean isSettledAtOnce;
+
     private final LongSupplier sequences;
     private final long firstSequence;
     private final JmsConsumer consumer;
@@ -64,6 +72,9 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
 
     /** The sequences that count for the prefetch. Any acknowledgement frees one, also one that settles nothing. */
     private final NavigableSet<Long> prefetched = new TreeSet<>();
+
+    /** Instead of {@link #prefetched}, if messages are settled at once. */
+    private int unacknowledged;
 
     private int prefetch;
     private long count;
@@ -82,6 +93,7 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
         id = info.getConsumerId();
         source = OpenWireMessages.destination(info.getDestination());
         isBrowser = info.isBrowser();
+        isSettledAtOnce = source.isTopic() && !info.isDurable() && !isBrowser;
         prefetch = info.getPrefetchSize();
         consumer = new JmsConsumer(
                 jms,
@@ -119,7 +131,7 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
     }
 
     private void updateCredit() {
-        consumer.setCredit(prefetch > 0 ? prefetch - prefetched.size() : pull.isDone() ? 0 : 1);
+        consumer.setCredit(prefetch > 0 ? prefetch - prefetched.size() - unacknowledged : pull.isDone() ? 0 : 1);
     }
 
     /** @param timeoutMs 0 for none; negative not to wait */
@@ -165,8 +177,12 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
         dispatch.setMessage(out.message());
         dispatch.setRedeliveryCounter(delivery.redeliveries());
         output.connection.output().delivery(output.codec.write(dispatch, out.body()));
-        prefetched.add(sequence);
-        if (isBrowser) {
+        if (isSettledAtOnce) {
+            unacknowledged = IntMath.saturatedAdd(unacknowledged, 1);
+        } else {
+            prefetched.add(sequence);
+        }
+        if (isBrowser || isSettledAtOnce) {
             delivery.settle(Verdict.ACCEPT);
         } else {
             sent.put(sequence, new Sent(hash(out.message().getMessageId()), delivery));
@@ -185,6 +201,11 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
 
     /** Returns false if this consumer does not hold the messages. */
     boolean acknowledge(MessageAck ack, @Nullable JmsTransaction transaction) {
+        if (isSettledAtOnce) {
+            unacknowledged -= Ints.constrainToRange(ack.getMessageCount(), 0, unacknowledged);
+            updateCredit();
+            return true;
+        }
         if (isBrowser) {
             prefetched
                     .headSet(ack.getLastMessageId().getBrokerSequenceId(), true)

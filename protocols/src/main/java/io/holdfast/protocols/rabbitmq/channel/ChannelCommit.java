@@ -11,6 +11,7 @@ import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.TransactionRef;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -22,6 +23,8 @@ import java.util.function.Predicate;
 final class ChannelCommit {
     /** About the heap that the objects of a copy take. */
     private static final int COPY_BYTES = 256;
+
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final BrokerContext parts;
     private final CopySender copySender;
@@ -125,6 +128,8 @@ final class ChannelCommit {
             int message = i;
             List<MessageCopy> copies = messages.get(i).stream().filter(which).toList();
             sent.add(copySender.send(sequencer, copies).thenApply(known -> note(message, known)));
+            // After the decision nobody can repeat a copy, so a large transaction must not overrun a temporary queue.
+            sequencer.add(() -> Objects.requireNonNullElse(copySender.pause(), DONE));
         }
         return GrpcFutures.all(sent);
     }

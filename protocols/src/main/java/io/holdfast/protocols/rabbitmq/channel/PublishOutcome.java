@@ -45,7 +45,7 @@ enum PublishOutcome {
         return switch (added) {
             case STORED -> STORED;
             case REFUSED -> REFUSED;
-            case NO_ROOM -> NO_ROOM;
+            case NO_ROOM, NOT_KEPT -> NO_ROOM;
             case TOO_LARGE -> UNFIT;
             case GONE -> GONE;
         };

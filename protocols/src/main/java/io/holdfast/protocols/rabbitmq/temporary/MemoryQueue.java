@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,11 @@ final class MemoryQueue implements QueueAccess {
     static final long PUBLISHER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Publishers do not wait for consumers that have settled nothing for so long. */
     static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** The publishers of kept messages wait as long as the consumers make progress, and then this long. They may be those consumers. */
+    static final long KEPT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** A subscriber that has let such a wait end keeps only so many waiting messages, as on ActiveMQ. So it cannot stop its topic. */
+    static final int KEPT_WHILE_STUCK = 1_000;
+
     /** Of the offers that a consumer has not taken yet. */
     private static final long WINDOW_BYTES = 1 << 20;
 
@@ -49,6 +55,7 @@ final class MemoryQueue implements QueueAccess {
     private final boolean isSingleActive;
     private final QueueClock clock;
     private final QueueMemory.Share memory;
+    private final Predicate<BrokerMessage> keeps;
     private final PendingDeadLetters deadLetters;
     private final QueueTimer queueTimer;
     private final Runnable whenAbandoned;
@@ -61,11 +68,12 @@ final class MemoryQueue implements QueueAccess {
     private List<Runnable> afterStep = new ArrayList<>();
     private long usedAt;
     private long progressAt;
-    private boolean isClosed;
-    /** Publishers whose messages are stored wait for it. */
-    private @Nullable CompletableFuture<Boolean> drained;
+    /** Whether publishers have waited for room in vain since {@link #progressAt}. */
+    private boolean isStuck;
 
-    private long drainedBy = QueuedMessage.NEVER;
+    private boolean isClosed;
+    private final PublisherWait forConsumers = new PublisherWait();
+    private final PublisherWait forRoom = new PublisherWait();
 
     /** A dominant consumer that has left, and whose messages the others still wait for. */
     private @Nullable Subscriber handingOver;
@@ -81,7 +89,9 @@ final class MemoryQueue implements QueueAccess {
         clock = node.clock();
         memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
         deadLetters = new PendingDeadLetters(new DeadLetterTarget(declaration, settings, node), memory);
-        contents = new QueueContents(settings, QueueSettings.mayLoseMessages(declaration), memory, deadLetters);
+        boolean evicts = QueueSettings.mayLoseMessages(declaration);
+        keeps = evicts ? node.memory()::keepsForSubscriber : message -> false;
+        contents = new QueueContents(settings, evicts, memory, deadLetters);
         groups = new MessageGroups<>(contents::restartSearches);
         isSingleActive = settings.isSingleActiveConsumer();
         subscribers.setSingleActive(isSingleActive);
@@ -97,18 +107,21 @@ final class MemoryQueue implements QueueAccess {
     @Override
     public CompletableFuture<Boolean> add(BrokerMessage message, Duration delay) {
         return step(now -> {
-            if (!contents.add(message, delay, now)) {
+            boolean isKept = keeps.test(message) && !(isStuck && contents.ready() >= KEPT_WHILE_STUCK);
+            if (!contents.add(message, delay, isKept, now)) {
                 return FULL;
             }
-            if (!slowsPublishers(now)) {
-                return STORED;
+            if (isKept && memory.isFillingWithKept()) {
+                return forRoom.join(now + KEPT_WAIT_NANOS);
             }
-            if (drained == null) {
-                drained = new CompletableFuture<>();
-                drainedBy = now + PUBLISHER_WAIT_NANOS;
-            }
-            return drained;
+            return slowsPublishers(now) ? forConsumers.join(now + PUBLISHER_WAIT_NANOS) : STORED;
         });
+    }
+
+    private void progressed(long now) {
+        progressAt = now;
+        isStuck = false;
+        forRoom.extendTo(now + KEPT_WAIT_NANOS);
     }
 
     private boolean slowsPublishers(long now) {
@@ -130,7 +143,7 @@ final class MemoryQueue implements QueueAccess {
             if (options.isDominant()) {
                 subscribers.makeDominant(subscriber);
             }
-            progressAt = now;
+            progressed(now);
             subscribers.setReady(subscriber, subscriber.hasRoom());
             return CompletableFuture.completedFuture(subscriber);
         });
@@ -198,7 +211,8 @@ final class MemoryQueue implements QueueAccess {
             subscribers.remove(subscriber);
             afterStep.add(() -> subscriber.sink.ended(notFound()));
         }
-        freePublishers();
+        forConsumers.end(afterStep);
+        forRoom.end(afterStep);
     }
 
     private void abandon() {
@@ -268,10 +282,15 @@ final class MemoryQueue implements QueueAccess {
 
     private void finishStep(long now) {
         deliver(now);
-        if (drained != null && (drainedBy <= now || !slowsPublishers(now))) {
-            freePublishers();
+        if (forConsumers.isOpen() && (forConsumers.deadline() <= now || !slowsPublishers(now))) {
+            forConsumers.end(afterStep);
         }
-        queueTimer.ringBy(Longs.min(contents.nextDeadline(), unusedDeadline(), drainedBy, handoverBy));
+        if (forRoom.isOpen() && (forRoom.deadline() <= now || !memory.isFillingWithKept())) {
+            isStuck = memory.isFillingWithKept();
+            forRoom.end(afterStep);
+        }
+        queueTimer.ringBy(Longs.min(
+                contents.nextDeadline(), unusedDeadline(), forConsumers.deadline(), forRoom.deadline(), handoverBy));
     }
 
     private void deliver(long now) {
@@ -288,15 +307,6 @@ final class MemoryQueue implements QueueAccess {
             afterStep.add(subscriber.sink::wake);
         }
         contents.trim(now);
-    }
-
-    private void freePublishers() {
-        CompletableFuture<Boolean> waiting = drained;
-        if (waiting != null) {
-            afterStep.add(() -> waiting.complete(true));
-        }
-        drained = null;
-        drainedBy = QueuedMessage.NEVER;
     }
 
     /** A consumer, as the queue knows it. */
@@ -454,7 +464,7 @@ final class MemoryQueue implements QueueAccess {
         private void settle(Verdict verdict, String reason) {
             change(now -> {
                 if (end(verdict)) {
-                    progressAt = now;
+                    progressed(now);
                     contents.settle(entry, verdict, reason, now);
                 }
             });

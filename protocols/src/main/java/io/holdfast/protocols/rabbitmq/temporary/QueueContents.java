@@ -30,11 +30,12 @@ final class QueueContents {
     private final ReadyMessages ready = new ReadyMessages();
     private final NavigableSet<QueuedMessage> delayed = new TreeSet<>(ReadyMessages.BY_DEADLINE);
     private final Set<QueuedMessage> heldLarge = new HashSet<>();
+    private final ReadyMessages.Search evictable = new ReadyMessages.Search(entry -> !entry.isKept);
     private long numbered;
     private long held;
     private long heldSmallBytes;
 
-    /** @param dropsOldest whether ready messages make room for a new one when the queue is full */
+    /** @param dropsOldest whether ready messages that are not kept make room for a new one when the queue is full */
     QueueContents(
             QueueSettings settings, boolean dropsOldest, QueueMemory.Share memory, PendingDeadLetters deadLetters) {
         this.settings = settings;
@@ -46,24 +47,27 @@ final class QueueContents {
     /**
      * False if the queue has reached a limit of its declaration.
      *
-     * @throws Refusal OVERLOADED if no memory is left; RECORD_TOO_LARGE if the message would not fit even into an empty queue
+     * @param isKept see {@link QueuedMessage#isKept}
+     * @throws Refusal OVERLOADED if no memory is left; RECORD_TOO_LARGE if the message would not fit even into an empty queue; TOPIC_FULL
+     *     instead of both for a kept message
      */
-    boolean add(BrokerMessage message, Duration delay, long now) {
+    boolean add(BrokerMessage message, Duration delay, boolean isKept, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
-        QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare());
+        QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare(), isKept);
         boolean mayEvict = dropsOldest && deadLetters.takesEvicted();
         while (!memory.take(entry)) {
             if (memory.neverFits(entry)) {
                 throw Refusal.of(
-                        ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                        isKept ? ErrorReason.ERROR_REASON_TOPIC_FULL : ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
                         "send a smaller message: this one exceeds the memory of the temporary queue");
             }
-            if (!mayEvict || !canMakeRoom(entry)) {
+            QueuedMessage oldest = mayEvict && canMakeRoom(entry) ? ready.takeNext(evictable) : null;
+            if (oldest == null) {
                 throw Refusal.of(
-                        ErrorReason.ERROR_REASON_OVERLOADED,
+                        isKept ? ErrorReason.ERROR_REASON_TOPIC_FULL : ErrorReason.ERROR_REASON_OVERLOADED,
                         "consume messages: the temporary queue has no memory left");
             }
-            deadLetters.addEvicted(ready.takeNext());
+            deadLetters.addEvicted(oldest);
         }
         if (delay.toMillis() <= 0) {
             return admit(entry, expiry, now);

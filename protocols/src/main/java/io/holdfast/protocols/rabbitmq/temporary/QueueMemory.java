@@ -4,6 +4,8 @@ import com.google.common.collect.MapMaker;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.config.TemporaryLimits;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.node.subject.live.ReferenceCounts;
 import java.util.List;
@@ -57,6 +59,11 @@ final class QueueMemory {
         metrics.gauge("bytes", node::used);
     }
 
+    /** Whether a subscriber must not lose the message for a lack of memory. */
+    boolean keepsForSubscriber(BrokerMessage message) {
+        return !limits.evictsPersistent() && JmsFields.isMarkedPersistent(message);
+    }
+
     /** Counts for one tenant, and for the node. */
     private final class Tenant {
         private final AtomicLong bytes = new AtomicLong();
@@ -91,6 +98,7 @@ final class QueueMemory {
         private final String queue;
         private final Tenant tenant;
         private final AtomicLong queueBytes = new AtomicLong();
+        private final AtomicLong keptBytes = new AtomicLong();
 
         Share(String namespace, String user, String queue) {
             this.queue = queue;
@@ -114,6 +122,7 @@ final class QueueMemory {
             }
             tenant.take(entry);
             queueBytes.addAndGet(entry.bytes);
+            keptBytes.addAndGet(entry.isKept ? entry.bytes : 0);
             return true;
         }
 
@@ -155,10 +164,11 @@ final class QueueMemory {
 
         void giveBack(QueuedMessage entry) {
             queueBytes.addAndGet(-entry.bytes);
+            keptBytes.addAndGet(entry.isKept ? -entry.bytes : 0);
             tenant.release(entry);
         }
 
-        /** For entries that are not large. */
+        /** At the end of the queue, for entries that are not large. */
         void giveBack(long bytes) {
             queueBytes.addAndGet(-bytes);
             tenant.release(bytes);
@@ -172,9 +182,17 @@ final class QueueMemory {
 
         /** Whether publishers should wait for the consumers: the queue, or a large queue's node, is more than half full. */
         boolean isFilling() {
-            long bytes = queueBytes.get();
-            return bytes > limits.queueBytesMax() / 2
-                    || (bytes > SMALL_QUEUE_BYTES * RESERVE_DIVISOR && node.used() > node.capacity() / 2);
+            return exceeds(queueBytes.get(), 2);
+        }
+
+        /** The same for three quarters, with messages that the queue cannot evict. */
+        boolean isFillingWithKept() {
+            return exceeds(keptBytes.get(), 3);
+        }
+
+        private boolean exceeds(long bytes, int quarters) {
+            return bytes > limits.queueBytesMax() / 4 * quarters
+                    || (bytes > SMALL_QUEUE_BYTES * RESERVE_DIVISOR && node.used() > node.capacity() / 4 * quarters);
         }
     }
 }

@@ -37,6 +37,9 @@ final class QueuedMessage {
 
     /** Of its message group: see {@link MessageGroupOwners}. */
     final int key;
+    /** Whether its subscriber must not lose it. Only in a queue that evicts other messages. */
+    final boolean isKept;
+
     /** Its place among the messages of the same priority, or of the same time. */
     long number;
     /** When its delay ends, and from then on when it expires. */
@@ -47,7 +50,8 @@ final class QueuedMessage {
 
     int deliveries;
 
-    QueuedMessage(BrokerMessage message, int priority, boolean mayShare) {
+    QueuedMessage(BrokerMessage message, int priority, boolean mayShare, boolean isKept) {
+        this.isKept = isKept;
         this.message = message;
         this.priority = priority;
         bytes = bytesOf(message);

@@ -63,6 +63,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         REFUSED,
         /** The queue has no memory left, or its node did not answer in time. */
         NO_ROOM,
+        /** The queue has no memory left for a message that its subscriber must not miss. */
+        NOT_KEPT,
         /** The message alone exceeds the memory of the queue. */
         TOO_LARGE,
         /** The queue no longer exists, or its subscriber may miss messages and has missed this one. */
@@ -97,7 +99,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         topology.listen(listener);
     }
 
-    /** The future never fails. It completes up to a second late while the queue fills up faster than its consumers empty it. */
+    /** The future never fails. It completes late while the queue fills up faster than its consumers empty it. */
     public CompletableFuture<Added> add(DeclaredQueue queue, BrokerMessage message, Duration delay) {
         if (!QueueSettings.mayLoseMessages(queue.getDeclaration())) {
             return offer(queue, message, delay);
@@ -141,6 +143,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
             }
             return switch (reason) {
                 case ERROR_REASON_QUEUE_NOT_FOUND -> Added.GONE;
+                case ERROR_REASON_TOPIC_FULL -> Added.NOT_KEPT;
                 case ERROR_REASON_RECORD_TOO_LARGE -> Added.TOO_LARGE;
                 default -> Added.NO_ROOM;
             };

@@ -41,7 +41,7 @@ class ChannelPublisherTest {
     private List<CompletableFuture<PublishOutcome>> publishUntilPaused() {
         List<CompletableFuture<PublishOutcome>> outcomes = new ArrayList<>();
         while (publisher.pause() == null && outcomes.size() < 10_000) {
-            outcomes.add(publisher.publish(MESSAGE));
+            outcomes.add(publisher.publish(MESSAGE, null));
         }
         return outcomes;
     }

@@ -39,7 +39,7 @@ class MemoryQueueTest {
     private static final Map<String, String> OF_SUBSCRIBER =
             Map.of("holdfast-rules", "activemq-subscription", "x-dead-letter-exchange", "d");
 
-    private final FakeNode node = new FakeNode(new TemporaryLimits(4 << 20, 6 << 20));
+    private final FakeNode node = new FakeNode(new TemporaryLimits(4 << 20, 6 << 20, false));
     private final ExecutorService threads = Executors.newFixedThreadPool(6);
 
     @AfterEach
@@ -204,7 +204,7 @@ class MemoryQueueTest {
 
     @Test
     void shouldEvictNoMoreWhileTheDeadLettersOfASubscriberWait() {
-        FakeNode roomy = new FakeNode(new TemporaryLimits(4 << 20, 64 << 20));
+        FakeNode roomy = new FakeNode(new TemporaryLimits(4 << 20, 64 << 20, true));
         DeclaredQueue row = roomy.declare(declaration("subscriber", OF_SUBSCRIBER));
         MemoryQueue queue = roomy.open(row);
         roomy.stored = new CompletableFuture<>();
@@ -221,6 +221,71 @@ class MemoryQueueTest {
         assertThat(queue.add(persistent(LARGE), Duration.ZERO)).isCompletedWithValue(true);
         roomy.delete(row);
         assertThat(roomy.metric("bytes")).isZero();
+    }
+
+    @Test
+    void shouldHoldThePublishersOfPersistentMessagesWhileASubscriberMakesProgress() {
+        MemoryQueue queue = node.queue("subscriber", OF_SUBSCRIBER);
+        Receiver receiver = new Receiver(queue, new Credit(1));
+        CompletableFuture<Boolean> last = IntStream.range(0, 34)
+                .mapToObj(i -> queue.add(persistent(LARGE), Duration.ZERO))
+                .toList()
+                .get(33);
+
+        for (int i = 0; i < 3; i++) {
+            node.clock.passMillis(9_000);
+            assertThat(last).isNotDone();
+            receiver.messages.get(i).settle(Verdict.ACCEPT);
+        }
+        assertThat(last).isCompletedWithValue(true);
+
+        CompletableFuture<Boolean> stuck = queue.add(persistent(LARGE), Duration.ZERO);
+        assertThat(stuck).isNotDone();
+        node.clock.passMillis(10_000);
+        assertThat(stuck).isCompletedWithValue(true);
+    }
+
+    @Test
+    void shouldLetPublishersGoOnBesideAStuckSubscriberWithALongBacklog() {
+        MemoryQueue queue = node.queue("subscriber", OF_SUBSCRIBER);
+        Receiver receiver = new Receiver(queue, new Credit(1));
+        BrokerMessage small = persistent("x".repeat(1_000));
+        CompletableFuture<Boolean> waiting;
+        do {
+            waiting = queue.add(small, Duration.ZERO);
+        } while (waiting.isDone() || passedWithin(waiting, 9_000));
+        node.clock.passMillis(1_000);
+        assertThat(waiting).isCompletedWithValue(true);
+        assertThat(node.deadLetters).isEmpty();
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(queue.add(persistent(LARGE), Duration.ZERO)).isCompletedWithValue(true);
+        }
+        assertThat(node.deadLetters).isNotEmpty();
+
+        receiver.messages.get(0).settle(Verdict.ACCEPT);
+        assertThat(queue.add(persistent(LARGE), Duration.ZERO)).isNotDone();
+    }
+
+    private boolean passedWithin(CompletableFuture<Boolean> wait, long millis) {
+        node.clock.passMillis(millis);
+        return wait.isDone();
+    }
+
+    @Test
+    void shouldEvictOnlyTheMessagesThatAreNotPersistent() {
+        MemoryQueue queue = node.queue("subscriber", OF_SUBSCRIBER);
+        assertThat(queue.add(persistent("first"), Duration.ZERO)).isCompletedWithValue(true);
+        add(queue, Collections.nCopies(50, LARGE).toArray(String[]::new));
+
+        List<CompletableFuture<Boolean>> adds = IntStream.range(0, 42)
+                .mapToObj(i -> queue.add(persistent(LARGE), Duration.ZERO))
+                .toList();
+
+        assertThat(adds.get(0)).isCompletedWithValue(true);
+        assertThat(adds).filteredOn(CompletableFuture::isCompletedExceptionally).containsExactly(adds.get(41));
+        assertThat(queue.get().join().orElseThrow().message()).isEqualTo(persistent("first"));
+        assertThat(node.deadLetters).isEmpty();
     }
 
     @Test

@@ -16,7 +16,7 @@ class ReadyMessagesTest {
     private final ReadyMessages ready = new ReadyMessages();
 
     private QueuedMessage add(long number, int priority) {
-        QueuedMessage message = new QueuedMessage(BrokerMessage.EMPTY, priority, false);
+        QueuedMessage message = new QueuedMessage(BrokerMessage.EMPTY, priority, false, false);
         message.number = number;
         ready.add(message);
         return message;
