@@ -33,6 +33,7 @@ public final class Checkers {
                 new KeyOrderChecker(),
                 new QueueChecker(),
                 new ConsumerGroupChecker(),
+                new HandlerChecker(),
                 new ScheduleChecker(),
                 new DecisionChecker(),
                 new RegisterChecker(),

@@ -90,6 +90,24 @@ final class ProcessScripts {
         }
     }
 
+    /** Each round meets the coordinator of every group. */
+    static void coordinators(Run run) throws Exception {
+        for (int round = 0; run.goesOn() || round < 2; round++) {
+            for (int node : run.shuffled()) {
+                run.calm(2, 5);
+                switch (round % 4) {
+                    case 0 -> run.kill(node);
+                    case 1 -> run.stop(node);
+                    case 2 -> run.isolate(node);
+                    default -> run.pause(node);
+                }
+                run.calm(4, 8);
+                run.mend();
+                run.awaitProgress(Scenarios.PROGRESS);
+            }
+        }
+    }
+
     static void queueLeaders(Run run) throws Exception {
         for (int node : run.nodes()) {
             run.slowSyncs(node, Scenarios.FLUSH); // so that most changes come while a request is written

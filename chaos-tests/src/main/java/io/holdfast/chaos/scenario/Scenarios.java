@@ -15,6 +15,7 @@ import io.holdfast.chaos.environment.Ability;
 import io.holdfast.chaos.environment.Wire;
 import io.holdfast.chaos.workload.AmqpWorkload;
 import io.holdfast.chaos.workload.JmsWorkload;
+import io.holdfast.chaos.workload.KafkaGroupWorkload;
 import io.holdfast.chaos.workload.KafkaWorkload;
 import io.holdfast.chaos.workload.KeyValueWorkload;
 import io.holdfast.chaos.workload.LogShape;
@@ -116,6 +117,13 @@ public final class Scenarios {
                         }
                     })
                     .withProtocols(MqttWorkload::new, PubSubWorkload::new, JmsWorkload::new),
+            Scenario.of(
+                            "coordinators",
+                            "Kafka's consumers have slow handlers; each node in turn is killed, stopped, suspended or cut off",
+                            ProcessScripts::coordinators,
+                            PROCESSES,
+                            LINKS)
+                    .with(KafkaGroupWorkload::classic, KafkaGroupWorkload::consumer),
             Scenario.of(
                             "partition",
                             "a node, a leader or the metadata leader is cut off from the others, but not from clients",

@@ -65,14 +65,21 @@ public final class KafkaWorkload extends Workload {
         return new KafkaWorkload("kafka-user", true, environment, folder, beganNanos, seed);
     }
 
+    /** The settings of {@link #access}, and short waits after a failure. */
     static Map<String, Object> connection(Environment environment, @Nullable KafkaUser user) throws IOException {
+        Map<String, Object> settings = access(environment, user);
+        settings.put("request.timeout.ms", 5_000);
+        settings.put("reconnect.backoff.max.ms", 500);
+        settings.put("retry.backoff.max.ms", 500);
+        return settings;
+    }
+
+    /** Only the addresses and the credentials. */
+    static Map<String, Object> access(Environment environment, @Nullable KafkaUser user) throws IOException {
         Map<String, Object> settings = new HashMap<>();
         settings.put(
                 "bootstrap.servers",
                 environment.nodes().stream().map(environment::kafkaAddress).collect(Collectors.joining(",")));
-        settings.put("request.timeout.ms", 5_000);
-        settings.put("reconnect.backoff.max.ms", 500);
-        settings.put("retry.backoff.max.ms", 500);
         Path certificates = environment.clients().certificates();
         if (certificates != null) {
             settings.put("ssl.truststore.type", "PEM");
