@@ -72,6 +72,50 @@ class ClassicGroupTest {
     }
 
     @Test
+    void shouldContinueAStableGenerationWithFullSessions() {
+        start();
+        now += 10 * SESSION;
+        ClassicGroup moved = ClassicGroup.of(group.stored(), now);
+
+        moved.tick(now + SESSION);
+        assertThat(moved.mayCommit("b", FIRST + 1, now + SESSION)).isZero();
+        assertThat(moved.sync("b", FIRST + 1, Map.of(), now + SESSION).join().assignment())
+                .containsExactly(2);
+
+        moved.tick(now + SESSION + 1);
+        assertThat(moved.heartbeat("a", FIRST + 1, now)).isEqualTo(KafkaErrors.UNKNOWN_MEMBER_ID);
+        assertThat(moved.heartbeat("b", FIRST + 1, now)).isEqualTo(KafkaErrors.REBALANCE_IN_PROGRESS);
+    }
+
+    @Test
+    void shouldWaitForTheOwnersInARoundThatAnotherCoordinatorHasBegun() {
+        start();
+        join("c", "range");
+        ClassicGroup moved = ClassicGroup.of(group.stored(), now);
+
+        CompletableFuture<Joined> c = moved.join(joining("c", null, "range"), now);
+        moved.join(joining("a", null, "range"), now);
+        moved.tick(now + SESSION);
+        assertThat(c).as("b still works on its partitions").isNotDone();
+        assertThat(moved.mayCommit("b", FIRST + 1, now)).isZero();
+
+        moved.join(joining("b", null, "range"), now);
+        assertThat(c.join().generation()).isEqualTo(FIRST + 2);
+    }
+
+    @Test
+    void shouldTakeTheAssignmentsOfALeaderThatAnotherCoordinatorHasChosen() {
+        join("a", "range");
+        pass(ClassicGroup.FIRST_ROUND_NANOS);
+        ClassicGroup moved = ClassicGroup.of(group.stored(), now);
+
+        assertThat(moved.sync("a", FIRST + 1, Map.of("a", new byte[] {7}), now)
+                        .join()
+                        .assignment())
+                .containsExactly(7);
+    }
+
+    @Test
     void shouldAssignInRounds() {
         start();
         assertThat(group.heartbeat("b", FIRST + 1, now)).isZero();
