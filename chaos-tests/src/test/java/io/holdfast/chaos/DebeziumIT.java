@@ -16,13 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Debezium's embedded engine, in a process of its own, copies the changes of a PostgreSQL database. Its offsets are in a topic. */
+/** Debezium copies the changes of a PostgreSQL database, as an embedded engine and on workers of Kafka Connect. Its offsets are in a topic. */
 class DebeziumIT extends KafkaCluster {
     private static final Path LIBRARIES = Path.of("compat/kafka/debezium", "target", "lib");
     private static final Duration PATIENCE = Duration.ofMinutes(4);
@@ -36,16 +39,12 @@ class DebeziumIT extends KafkaCluster {
 
     @BeforeAll
     static void start() throws IOException {
-        shareForKafka(1, List.of());
+        shareForKafka(3, List.of());
     }
 
     @Test
     void shouldCopyChangesAndContinueAfterARestart(@TempDir Path data) throws Exception {
-        Optional<Path> programs = Postgres.programs();
-        assumeTrue(programs.isPresent(), "install PostgreSQL: its initdb and psql were not found");
-        assumeTrue(
-                Files.isDirectory(LIBRARIES), "run ./mvnw -f chaos-tests/compat/kafka/debezium/pom.xml package first");
-        try (Postgres database = Postgres.start(programs.get(), data);
+        try (Postgres database = startDatabase(data);
                 KafkaConsumer<String, String> consumer =
                         consumer(Map.of("auto.offset.reset", "earliest", "allow.auto.create.topics", "false"))) {
             consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
@@ -76,6 +75,78 @@ class DebeziumIT extends KafkaCluster {
         assertThat(changes).as("the second run takes no snapshot").containsOnlyOnce("r 1");
         assertThat(client.topics().get("offsets").config().compaction()).isNotNull();
         assertThat(client.topics().get("schema-history").config().retainFor()).isNull();
+    }
+
+    /** A task writes its state whenever it starts, stops or fails, so no further state means that it has kept its worker. */
+    @Test
+    @Tag("slow")
+    void shouldKeepTasksOnTheirWorkersThroughARollingRestart(@TempDir Path data) throws Exception {
+        List<String> tables = List.of("north", "south");
+        try (Postgres database = startDatabase(data);
+                DebeziumWorkers workers = new DebeziumWorkers(logs, LIBRARIES);
+                KafkaConsumer<String, String> consumer =
+                        consumer(Map.of("auto.offset.reset", "earliest", "isolation.level", "read_committed"))) {
+            workers.add(cluster.kafkaAddresses());
+            workers.add(cluster.kafkaAddresses());
+            for (String table : tables) {
+                client.topics().create(table + ".public." + table, 1, 3);
+                database.execute(
+                        "create table %1$s (id int primary key); insert into %1$s values (-1)".formatted(table));
+                workers.copy(database, table);
+            }
+            consumer.assign(tables.stream()
+                    .map(table -> new TopicPartition(table + ".public." + table, 0))
+                    .toList());
+            awaitChanges(workers, consumer, tables.size());
+            List<JsonNode> tasks = List.of(workers.task("north"), workers.task("south"));
+            assertThat(tasks).extracting(task -> task.path("state").asText()).containsOnly("RUNNING");
+            assertThat(tasks).extracting(task -> task.path("worker_id")).doesNotHaveDuplicates();
+            long states = taskStates();
+
+            int rows = RollingRestart.during(
+                    cluster,
+                    id -> database.execute(
+                            "insert into north values (%1$d); insert into south values (%1$d)".formatted(id)));
+
+            awaitChanges(workers, consumer, tables.size() * (rows + 1));
+            assertThat(List.of(workers.task("north"), workers.task("south"))).isEqualTo(tasks);
+            assertThat(taskStates()).isEqualTo(states);
+            assertThat(changes)
+                    .containsExactlyInAnyOrderElementsOf(IntStream.range(-1, rows)
+                            .mapToObj(id -> (id < 0 ? "r " : "c ") + id)
+                            .flatMap(change -> Stream.of(change, change))
+                            .toList());
+        }
+    }
+
+    private void awaitChanges(DebeziumWorkers workers, KafkaConsumer<String, String> consumer, int count) {
+        TestCluster.await(count + " changes", PATIENCE, () -> {
+            workers.checkRun();
+            return read(consumer).size() >= count;
+        });
+    }
+
+    private static long taskStates() {
+        try (KafkaConsumer<String, String> consumer = consumer(Map.of("auto.offset.reset", "earliest"))) {
+            consumer.assign(consumer.partitionsFor("connect-status").stream()
+                    .map(one -> new TopicPartition(one.topic(), one.partition()))
+                    .toList());
+            Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
+            List<String> keys = new ArrayList<>();
+            TestCluster.await("the states", PATIENCE, () -> {
+                consumer.poll(POLL).forEach(record -> keys.add(record.key()));
+                return ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+            });
+            return keys.stream().filter(key -> key.startsWith("status-task-")).count();
+        }
+    }
+
+    private static Postgres startDatabase(Path data) throws IOException {
+        Optional<Path> programs = Postgres.programs();
+        assumeTrue(programs.isPresent(), "install PostgreSQL: its initdb and psql were not found");
+        assumeTrue(
+                Files.isDirectory(LIBRARIES), "run ./mvnw -f chaos-tests/compat/kafka/debezium/pom.xml package first");
+        return Postgres.start(programs.get(), data);
     }
 
     private Process startEngine(Postgres database) throws IOException {

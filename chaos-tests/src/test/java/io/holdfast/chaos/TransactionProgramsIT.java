@@ -96,7 +96,7 @@ class TransactionProgramsIT extends KafkaCluster {
     void shouldCommitFlinksTransactionFromAnotherProcess(String naming) throws Exception {
         String copy = program("FlinkCopy", input, output, naming, folder + "/checkpoints");
         send(input, RECORDS);
-        shell.run(copy);
+        shell.run(copy + " crash");
         try (KafkaConsumer<String, String> uncommitted = consumer(Map.of())) {
             Set<TopicPartition> partition = reader.assignment();
             assertThat(reader.endOffsets(partition)).containsValue(0L);
@@ -109,6 +109,26 @@ class TransactionProgramsIT extends KafkaCluster {
         assertThat(read)
                 .isEqualTo(Stream.concat(values(RECORDS).stream(), values(RECORDS).stream())
                         .toList());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCopyEachRecordOnceWithFlinkThroughARollingRestart() throws Exception {
+        Job flink = shell.start("exec " + program("FlinkCopy", input, output, "default", folder + "/checkpoints"));
+        send(input, 1);
+        await(flink, 1);
+        List<String> expected = new ArrayList<>(values(1));
+
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            int sent = RollingRestart.during(
+                    cluster, number -> producer.send(new ProducerRecord<>(input, "during-" + number)));
+            IntStream.range(0, sent).forEach(number -> expected.add("during-" + number));
+            producer.send(new ProducerRecord<>(input, "last")).get();
+            expected.add("last");
+        }
+
+        await(flink, expected.size());
+        assertThat(read).isEqualTo(expected);
     }
 
     private Path lastCheckpoint() throws IOException {

@@ -8,6 +8,7 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
+import org.apache.flink.connector.kafka.sink.KafkaSinkBuilder;
 import org.apache.flink.connector.kafka.sink.TransactionNamingStrategy;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
@@ -17,8 +18,9 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
- * Copies a topic with Flink's exactly-once sink. Arguments: addresses, input, output, the naming of transactions, a folder for checkpoints, and
- * optionally a checkpoint to start from. Without one, the process dies between its first checkpoint with records and their commit.
+ * Copies a topic with Flink's exactly-once sink. Arguments: addresses, input, output, the naming of transactions or {@code default}, a folder for
+ * checkpoints, and optionally a checkpoint to start from, or {@code crash}: then the process dies between its first checkpoint with records and
+ * their commit. The failure of a task ends the process.
  */
 public final class FlinkCopy {
     private FlinkCopy() {}
@@ -29,8 +31,8 @@ public final class FlinkCopy {
         settings.setString("execution.checkpointing.dir", "file://" + arguments[4]);
         settings.setString("restart-strategy.type", "none");
         settings.setString("rest.bind-address", "127.0.0.1");
-        boolean restarts = arguments.length > 5;
-        if (restarts) {
+        boolean crashes = arguments.length > 5 && arguments[5].equals("crash");
+        if (arguments.length > 5 && !crashes) {
             settings.setString("execution.state-recovery.path", "file://" + arguments[5]);
         }
         StreamExecutionEnvironment flink = StreamExecutionEnvironment.createLocalEnvironment(1, settings);
@@ -42,8 +44,8 @@ public final class FlinkCopy {
                 .build();
         DataStream<String> records = flink.fromSource(source, WatermarkStrategy.noWatermarks(), "input");
         // The first branch hears of a checkpoint before the sink does.
-        records.map(new Crash(!restarts));
-        records.sinkTo(KafkaSink.<String>builder()
+        records.map(new Crash(crashes));
+        KafkaSinkBuilder<String> sink = KafkaSink.<String>builder()
                 .setBootstrapServers(arguments[0])
                 .setRecordSerializer(KafkaRecordSerializationSchema.<String>builder()
                         .setTopic(arguments[2])
@@ -51,9 +53,11 @@ public final class FlinkCopy {
                         .build())
                 .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
                 .setTransactionalIdPrefix(arguments[2])
-                .setTransactionNamingStrategy(TransactionNamingStrategy.valueOf(arguments[3]))
-                .setProperty("transaction.timeout.ms", "900000") // the default is above Kafka's limit too
-                .build());
+                .setProperty("transaction.timeout.ms", "900000"); // the default is above Kafka's limit too
+        if (!arguments[3].equals("default")) {
+            sink.setTransactionNamingStrategy(TransactionNamingStrategy.valueOf(arguments[3]));
+        }
+        records.sinkTo(sink.build());
         flink.execute();
     }
 
