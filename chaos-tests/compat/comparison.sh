@@ -73,6 +73,54 @@ start_server() {
   fi
 }
 
+# Stops the server in order, and starts it with its data. The processes of the original are those in $server_processes.
+restart_server() {
+  if [ "$server" = holdfast ]; then
+    "$holdfast" down --dir "$work/cluster" > /dev/null
+    "$holdfast" up --dir "$work/cluster" >> "$work/up.log"
+  else
+    for process in $server_processes; do
+      kill "$process"
+      wait "$process" || true
+    done
+    processes=
+    start_original
+    server_processes=$processes
+  fi
+}
+
+# compare_histories PROFILE MAIN SEED [COUNT]: runs random histories on both servers, or only on SERVER. Fails if their transcripts differ.
+# MAIN gets the first seed, the number of histories, the file for the transcript, and a file that it creates to ask for a restart.
+# That file is gone when the server runs again. MAIN and its other sources are in a folder of src/main/java.
+compare_histories() {
+  libraries=$1 main=$2
+  shift 2
+  case ${1:-x}${2:-} in *[!0-9]*) echo "usage: $0 SEED [COUNT]" >&2; exit 2 ;; esac
+  if [ -z "${SERVER:-}" ]; then
+    SERVER=${here##*/} "$0" "$@"
+    SERVER=holdfast "$0" "$@"
+    diff -U 3 "${work%-holdfast}-${here##*/}/transcript.txt" "$work/transcript.txt"
+    echo "The $(wc -l < "$work/transcript.txt") lines of both transcripts agree."
+    return
+  fi
+  fetch "$libraries"
+  isolate "$@"
+  compile "$libraries" "$here/src/main/java/${main%.*}"
+  start_server 3
+  server_processes=$processes
+  start_java "$libraries" "$main" "$1" "${2:-1}" "$work/transcript.txt" "$work/restart" > "$work/histories.log" 2>&1
+  program=${processes##* }
+  while kill -0 "$program" 2> /dev/null; do
+    if [ -e "$work/restart" ]; then
+      restart_server
+      processes="${processes% "$program"} $program"
+      rm "$work/restart"
+    fi
+    sleep 0.2
+  done
+  await_java || { echo "the histories have failed on $server: see $work/histories.log" >&2; return 1; }
+}
+
 # await_start LOG COMMAND...: waits until the command succeeds.
 await_start() {
   log=$1
