@@ -14,6 +14,7 @@ import io.holdfast.v1.QueuePriority;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -44,6 +45,9 @@ final class Dispatcher {
     private final Map<Long, double[]> credits = new ConcurrentHashMap<>();
     /** By group id; absent if the round is new. */
     private final Map<Long, RetryRound> rounds = new ConcurrentHashMap<>();
+
+    /** The groups whose consumers are bound to this partition. Their clients know no order between partitions, and so wait for no parent. */
+    private final Set<Long> bound = ConcurrentHashMap.newKeySet();
 
     Dispatcher(
             QueuePartition partition,
@@ -89,6 +93,11 @@ final class Dispatcher {
         selections.members.left(groupId, member);
     }
 
+    /** Returns whether this is a change. */
+    boolean setBound(long groupId, boolean isBound) {
+        return isBound ? bound.add(groupId) : bound.remove(groupId);
+    }
+
     void tick() {
         selections.dropUnused();
         selections.forgetDeleted(policies);
@@ -99,6 +108,7 @@ final class Dispatcher {
         credits.clear();
         rounds.clear();
         turns.clear();
+        bound.clear();
         selective.clear();
         keyed.clear();
         selections.clear();
@@ -112,6 +122,7 @@ final class Dispatcher {
         credits.remove(groupId);
         rounds.remove(groupId);
         turns.remove(groupId);
+        bound.remove(groupId);
         keyed.forget(groupId);
     }
 
@@ -121,7 +132,7 @@ final class Dispatcher {
         if (policy != null && isExcludedFrom(groupId)) {
             return policy.holding(HeldKeys.ALL);
         }
-        return policy != null && QueuePolicy.keepsOrder(policy.order())
+        return policy != null && QueuePolicy.keepsOrder(policy.order()) && !bound.contains(groupId)
                 ? policy.holding(policies.heldKeys(groupId, partition.group()))
                 : policy;
     }

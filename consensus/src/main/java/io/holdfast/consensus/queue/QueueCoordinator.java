@@ -330,6 +330,13 @@ public final class QueueCoordinator {
         return deadLetters;
     }
 
+    /** Records whether a group has consumers that are bound to this partition. A new leader begins without any. */
+    public void setBound(long groupId, boolean isBound) {
+        if (dispatcher.setBound(groupId, isBound)) {
+            wake();
+        }
+    }
+
     public MemberDemand demand() {
         return demand;
     }

@@ -427,6 +427,7 @@ final class FeedCoordinator {
         active = feedStates.active();
         boolean hasOtherDominant = dominant.consumersChanged(feedStates.all());
         sticky.consumersChanged(feedStates.all());
+        replica.queues().coordinator().setBound(groupId, feedStates.hasBoundConsumer());
         scheduler.end((feedState, take) -> isOutdated(feedState, take) || mustMove(feedState, take, List.of()));
         if (hasOtherDominant) {
             feedStates.all().forEach(this::reportShare);

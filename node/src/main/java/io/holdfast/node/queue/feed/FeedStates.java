@@ -47,6 +47,10 @@ final class FeedStates {
                 .sum();
     }
 
+    boolean hasBoundConsumer() {
+        return feedStates.values().stream().anyMatch(feed -> feed.isBound() && feed.attendance.getConsumers() > 0);
+    }
+
     /** Whether an exclusive consumer would meet another consumer. Between feeds of all partitions, only the first partition decides. */
     boolean conflicts(Attendance attendance, int partition) {
         return attendance.getConsumers() > 0
