@@ -10,6 +10,8 @@ import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReceivedRecord;
+import io.holdfast.client.SchemaDefinition;
+import io.holdfast.client.SchemaFormat;
 import io.holdfast.client.SeekTarget;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -142,6 +144,27 @@ class KafkaGroupsIT extends KafkaCluster {
             client.topics().create("by-pattern-2", 1, 3);
             send("by-pattern-2", 4);
             assertThat(poll(consumer, 4)).containsExactlyElementsOf(values(4));
+        }
+    }
+
+    @Test
+    void shouldLeaveTheTopicsOfTheNodesOutOfListsAndPatterns() throws Exception {
+        client.schemas().register("any", SchemaDefinition.of(SchemaFormat.AVRO, "\"long\""));
+        client.topics().create("holdfast-orders", 1, 3);
+        try (KafkaConsumer<String, String> consumer = member("archive");
+                GroupConsumer own = client.newGroupConsumer(GroupConsumerSettings.builder("own-archive", "holdfast-*")
+                        .build())) {
+            consumer.subscribe(new SubscriptionPattern("holdfast-.*"));
+            TestCluster.await("the assignments", TestCluster.PATIENCE, () -> {
+                consumer.poll(POLL);
+                own.poll(POLL);
+                return !consumer.assignment().isEmpty() && !own.assignment().isEmpty();
+            });
+
+            assertThat(consumer.assignment()).map(one -> one.topic()).containsExactly("holdfast-orders");
+            assertThat(own.assignment()).map(one -> one.topic()).containsExactly("holdfast-orders");
+            assertThat(consumer.listTopics()).doesNotContainKey("holdfast-schemas");
+            assertThat(consumer.partitionsFor("holdfast-schemas")).hasSize(1);
         }
     }
 

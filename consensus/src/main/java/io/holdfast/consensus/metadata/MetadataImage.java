@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All metadata as of one Raft index, in {@link MetadataSection}s. Immutable, so any thread can read it without locks. */
@@ -88,6 +89,11 @@ public final class MetadataImage {
                         || one.type() == RemovedRoutes.class
                         || one.type() == MirrorReports.class
                         || section(one.type()) == other.section(one.type()));
+    }
+
+    /** It compares no rows, so it can be false for equal copies. */
+    public boolean hasTopicsAndUsersOf(MetadataImage other) {
+        return Stream.of(Topics.class, Users.class).allMatch(type -> sections.get(type) == other.sections.get(type));
     }
 
     /** @throws IllegalArgumentException if {@link MetadataSections} does not list the section */

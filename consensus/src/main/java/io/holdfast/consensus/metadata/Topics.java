@@ -92,6 +92,11 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
         return isSystem(topic.getName()) || SchemaTopic.isRegistry(topic);
     }
 
+    /** Whether the lists and patterns of clients have the topic. They leave out those that nodes create for themselves, but not dead letters. */
+    public static boolean isOfClients(TopicRow topic) {
+        return !isOfNodes(topic) && !topic.getName().equals(SubjectHomes.FALLBACK);
+    }
+
     /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}, for the relay, or for {@link BackupHolds}. */
     public static boolean isDraining(String name) {
         return name.startsWith(DRAINING);

@@ -3,6 +3,7 @@ package io.holdfast.node.consumer;
 import io.holdfast.consensus.consumer.TopicSource;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
+import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;
@@ -38,7 +39,7 @@ public final class ImageTopics implements TopicSource {
             if (!row.getName().startsWith(prefix)) {
                 break;
             }
-            if (!SystemTopics.isSystem(row.getName())) {
+            if (Topics.isOfClients(row)) {
                 topics.add(topic(row));
             }
         }

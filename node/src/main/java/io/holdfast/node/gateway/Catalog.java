@@ -3,12 +3,13 @@ package io.holdfast.node.gateway;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.queue.QueueGroupOperations;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.MetadataRefresh;
@@ -24,6 +25,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +76,25 @@ public final class Catalog {
     /** The topics that the caller may see, without the cluster's own. */
     public Stream<TopicView> topics(RequestContext context) {
         return state.image().topics().values().stream()
-                .filter(row -> !SystemTopics.isSystem(row.getName()) && maySee(context, row.getName()))
+                .filter(row -> Topics.isOfClients(row) && maySee(context, row.getName()))
                 .map(row -> new TopicView(row, state));
+    }
+
+    /**
+     * Runs the watcher after each change of the topics or of the permissions, on the thread that has made it. The watcher must not block.
+     *
+     * @return ends the watch
+     */
+    public Runnable watchTopics(Runnable watcher) {
+        AtomicReference<MetadataImage> seen = new AtomicReference<>(state.image());
+        Runnable filter = () -> {
+            MetadataImage now = state.image();
+            if (!now.hasTopicsAndUsersOf(seen.getAndSet(now))) {
+                watcher.run();
+            }
+        };
+        state.watch(filter);
+        return () -> state.unwatch(filter);
     }
 
     /**
