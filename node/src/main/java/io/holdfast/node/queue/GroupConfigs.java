@@ -47,8 +47,9 @@ public final class GroupConfigs {
                     "use a group name with 1 to 100 of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
         }
         if (deadLetterTopic(topic, name).length() > TopicPlan.NAME_CHARACTERS_MAX) {
-            throw Refusal.invalid("choose a shorter name: the dead-letter topic " + deadLetterTopic(topic, name)
-                    + " would have more than " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
+            throw Refusal.invalid(
+                    "use a topic with a shorter name: the dead-letter topic " + deadLetterTopic(topic, name)
+                            + " would have more than " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
         }
     }
 

@@ -29,6 +29,7 @@ import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.UpdateMask;
+import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
@@ -148,6 +149,9 @@ final class QueueGroupDirectory {
     private CompletableFuture<MetadataReply> submitCreate(
             RequestContext context, String topic, String name, QueueConfig config, @Nullable SubscriptionEntry entry) {
         GroupConfigs.checkName(topic, name);
+        if (DeadLetterTopics.hasDigest(topic, name)) {
+            FeatureLevel.require(state.image(), FeatureLevel.FIFTH, "a group with such a long name and topic");
+        }
         if (config.getFilter().startsWith(HeaderFilter.SQL)) {
             FeatureLevel.require(state.image(), FeatureLevel.THIRD, "a filter in SQL");
         }
