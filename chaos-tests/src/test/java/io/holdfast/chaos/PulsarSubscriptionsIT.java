@@ -1,6 +1,8 @@
 package io.holdfast.chaos;
 
 import static io.holdfast.chaos.RunningCluster.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +18,7 @@ import io.holdfast.client.TopicPartition;
 import java.io.EOFException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +43,7 @@ import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.impl.ConsumerImpl;
 import org.apache.pulsar.client.impl.MessageIdImpl;
+import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.CommandAck;
 import org.apache.pulsar.common.protocol.Commands;
@@ -49,6 +53,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Producers and subscriptions, as Pulsar's Java client and an operator see them. Each test has its own topic. */
 @Tag("smoke")
@@ -64,7 +70,7 @@ class PulsarSubscriptionsIT {
     static void start() throws Exception {
         cluster = EmbeddedCluster.startWith(1, List.of(RunningCluster.PULSAR));
         client = cluster.connect();
-        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
+        await("feature level 5", PATIENCE, () -> client.cluster().describe().featureLevel() >= 5);
         pulsar = connect();
     }
 
@@ -263,23 +269,173 @@ class PulsarSubscriptionsIT {
     }
 
     @Test
-    void shouldPassOverARecordThatNoClientCanReceive() throws Exception {
+    void shouldDeliverALargeRecordInChunksAndKeepOneWithLargeHeadersAsADeadLetter() throws Exception {
         client.topics()
                 .create(
                         topic,
                         TopicConfig.builder()
                                 .partitions(1)
-                                .maxMessageBytes(8 << 20)
+                                .maxMessageBytes(16 << 20)
                                 .build());
         Consumer<String> consumer =
-                consumer(SubscriptionType.Exclusive).receiverQueueSize(1).subscribe();
+                consumer(SubscriptionType.Shared).receiverQueueSize(1).subscribe();
+        String large = "0123456".repeat(1_600_000);
         try (io.holdfast.client.Producer own = client.newProducer()) {
-            own.send(ProducerRecord.of(topic, new byte[1], new byte[6 << 20])).join();
+            own.send(ProducerRecord.of(topic, "key".getBytes(UTF_8), large.getBytes(UTF_8)))
+                    .join();
+            own.send(ProducerRecord.of(topic, new byte[6 << 20], new byte[1])).join();
         }
         send("a");
 
+        Message<String> whole = consumer.receive((int) PATIENCE.toMillis(), MILLISECONDS);
+        assertThat(whole.getValue().equals(large)).isTrue();
+        assertThat(whole.getKey()).isEqualTo("key");
+        consumer.acknowledge(whole);
         expect(consumer, "a");
+        awaitExplanation(0, "is settled");
         awaitDeadLetter();
+    }
+
+    @Test
+    void shouldDeliverEachCompressedMessageThatGetsAReceipt() throws Exception {
+        try (var consumer = pulsar.newConsumer()
+                        .topic(topic)
+                        .subscriptionName(GROUP)
+                        .subscribe();
+                var producer = pulsar.newProducer()
+                        .topic(topic)
+                        .compressionType(CompressionType.ZLIB)
+                        .create()) {
+            for (int size : List.of((5 << 20) - 1_000, 5 << 20, (5 << 20) + 1, (5 << 20) + 2)) {
+                String property = "p".repeat(size < 5 << 20 ? 50_000 : 1);
+                producer.newMessage()
+                        .value(new byte[size])
+                        .property("p", property)
+                        .send();
+
+                Message<byte[]> message = consumer.receive((int) PATIENCE.toMillis(), MILLISECONDS);
+                assertThat(message.size()).isEqualTo(size);
+                assertThat(message.getProperties()).isEqualTo(Map.of("p", property));
+            }
+        }
+    }
+
+    @Test
+    void shouldSeekToEachIdOfABatch() throws Exception {
+        String[] all = {"a", "b", "c", "d"};
+        List<MessageId> ids = new ArrayList<>(sendBatch("a", "b", "c"));
+        send("d");
+        var earliest =
+                consumer(SubscriptionType.Exclusive).subscriptionInitialPosition(SubscriptionInitialPosition.Earliest);
+        try (Consumer<String> consumer = earliest.subscribe()) {
+            for (String value : List.of("a", "b", "c")) {
+                ids.add(expect(consumer, value).getMessageId());
+            }
+        }
+
+        for (int skipped = 0; skipped < 2; skipped++) {
+            for (int i = 0; i < ids.size(); i++) {
+                var builder = earliest.clone().subscriptionName("s" + skipped + i);
+                try (Consumer<String> consumer =
+                        (skipped == 0 ? builder.startMessageIdInclusive() : builder).subscribe()) {
+                    consumer.seek(ids.get(i));
+                    expect(consumer, Arrays.copyOfRange(all, i % 3 + skipped, all.length));
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldSettleOnlyTheAcknowledgedMessagesOfASoughtBatch() throws Exception {
+        List<MessageId> ids = sendBatch("a", "b", "c", "d");
+        try (Consumer<String> consumer = consumer(SubscriptionType.Exclusive).subscribe()) {
+            consumer.seek(ids.get(0));
+            consumer.acknowledgeCumulative(expect(consumer, "b"));
+            consumer.acknowledge(expect(consumer, "c", "d"));
+            consumer.redeliverUnacknowledgedMessages();
+            expect(consumer, "c");
+        }
+        send("e");
+
+        expect(consumer(SubscriptionType.Exclusive).subscribe(), "c", "e");
+    }
+
+    @Test
+    void shouldGiveNoBatchToAConsumerWithoutAQueue() throws Exception {
+        try (Consumer<String> consumer =
+                consumer(SubscriptionType.Exclusive).receiverQueueSize(0).subscribe()) {
+            sendBatch("a", "b");
+
+            assertThat(consumer.receiveAsync()
+                            .get(PATIENCE.toMillis(), MILLISECONDS)
+                            .getValue())
+                    .isEqualTo("a");
+        }
+    }
+
+    @Test
+    void shouldRetryAndGiveUpWithTheLongestNames() throws Exception {
+        topic = "t".repeat(230);
+        String name = "s".repeat(1_000);
+        Consumer<String> consumer = consumer(SubscriptionType.Shared)
+                .subscriptionName(name)
+                .consumerName("c".repeat(1_000))
+                .enableRetry(true)
+                .deadLetterPolicy(
+                        DeadLetterPolicy.builder().maxRedeliverCount(1).build())
+                .subscribe();
+        send("a");
+        consumer.reconsumeLater(expect(consumer, "a"), 1, MILLISECONDS);
+        consumer.reconsumeLater(expect(consumer, "a"), 1, MILLISECONDS);
+
+        Message<String> letter = expect(
+                matching("t+-s+-DLQ")
+                        .subscriptionInitialPosition(SubscriptionInitialPosition.Earliest)
+                        .subscribe(),
+                "a");
+        assertThat(letter.getTopicName()).endsWith(topic + "-" + name + "-DLQ");
+    }
+
+    @Test
+    void shouldTellAPatternConsumerOfEachNewTopic() throws Exception {
+        String prefix = topic;
+        try (Consumer<String> consumer =
+                matching(prefix + ".*").patternAutoDiscoveryPeriod(1, HOURS).subscribe()) {
+            for (String value : List.of("created", "created again")) {
+                client.topics().create(prefix, 2, 1);
+                awaitSubscription(prefix);
+                send(value);
+                expect(consumer, value);
+                client.topics().delete(prefix);
+            }
+        }
+    }
+
+    @Test
+    void shouldLeaveTheTopicsOfTheNodesOutOfAPattern() throws Exception {
+        client.topics().create("holdfast-orders", 1, 1);
+        send("registers a schema");
+
+        assertThat(client.topics().list()).anyMatch(one -> one.name().equals("holdfast-schemas"));
+        try (var consumer =
+                (MultiTopicsConsumerImpl<String>) matching("holdfast-.*").subscribe()) {
+            assertThat(consumer.getPartitions()).containsExactly("persistent://public/default/holdfast-orders");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"Exclusive", "Failover", "Key_Shared"})
+    void shouldNotHoldBackANewPartitionForUnacknowledgedKeys(SubscriptionType type) throws Exception {
+        topic += type;
+        String[] keys = IntStream.range(0, 20).mapToObj(Integer::toString).toArray(String[]::new);
+        client.topics().create(topic, TopicConfig.builder().partitions(2).build());
+        consumer(type).subscribe().close();
+        send(keys);
+        client.topics().update(topic, config -> config.partitions(3));
+
+        topic += "-partition-2";
+        send(keys);
+        expect(consumer(type).subscribe(), keys);
     }
 
     @Test
@@ -455,6 +611,31 @@ class PulsarSubscriptionsIT {
                 .subscriptionType(type)
                 .isAckReceiptEnabled(true)
                 .acknowledgmentGroupTime(0, MILLISECONDS);
+    }
+
+    private static ConsumerBuilder<String> matching(String pattern) {
+        return pulsar.newConsumer(Schema.STRING)
+                .topicsPattern("persistent://public/default/" + pattern)
+                .subscriptionName(GROUP);
+    }
+
+    private static void awaitSubscription(String name) throws Exception {
+        await(
+                "the subscription",
+                PATIENCE,
+                () -> client.queueGroups().list(name).stream()
+                        .anyMatch(group -> group.config().excludedPartitions().isEmpty()));
+    }
+
+    private List<MessageId> sendBatch(String... values) throws PulsarClientException {
+        try (Producer<String> producer = pulsar.newProducer(Schema.STRING)
+                .topic(topic)
+                .batchingMaxPublishDelay(1, HOURS)
+                .create()) {
+            var sent = Stream.of(values).map(producer::sendAsync).toList();
+            producer.flush();
+            return sent.stream().map(CompletableFuture::join).toList();
+        }
     }
 
     /** Each value is also the key. */

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
@@ -31,6 +32,7 @@ import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionMode;
 import org.apache.pulsar.client.api.TableView;
 import org.apache.pulsar.client.api.schema.GenericRecord;
+import org.apache.pulsar.client.impl.ReaderImpl;
 import org.apache.pulsar.common.schema.KeyValue;
 import org.apache.pulsar.common.schema.KeyValueEncodingType;
 import org.apache.pulsar.common.schema.SchemaInfo;
@@ -112,15 +114,27 @@ class PulsarTopicsIT {
     }
 
     @Test
-    void shouldReplaceARecordThatNoClientCanReceive() throws Exception {
-        sendBatch("a");
-        try (var other = client.newProducer()) {
-            other.send(ProducerRecord.of(topic, null, new byte[(5 << 20) + (20 << 10)]))
-                    .join();
-        }
-        sendBatch("b");
+    void shouldReadALargeRecordAndStopAtOneThatNoClientCanReceive() throws Exception {
+        int size = (5 << 20) + (20 << 10);
+        MessageId first = sendBatch("a").get(0);
+        try (var other = client.newProducer();
+                Reader<String> reader = reader(first).create()) {
+            other.send(ProducerRecord.of(topic, null, new byte[size])).join();
+            assertThat(drain(reader)).map(String::length).containsExactly(size);
 
-        assertThat(read(reader(MessageId.earliest))).containsExactly("a", null, "b");
+            other.send(ProducerRecord.of(topic, new byte[size], new byte[1])).join();
+            MessageId later = sendBatch("b", "c").get(0);
+            await(
+                    "the error",
+                    PATIENCE,
+                    () -> String.valueOf(catchThrowable(() ->
+                                    ((ReaderImpl<String>) reader).getConsumer().getLastMessageIds()))
+                            .contains("read offset 2 of partition 0"));
+            assertThat(reader.readNext(0, SECONDS)).isNull();
+
+            reader.seek(later);
+            assertThat(drain(reader)).containsExactly("c");
+        }
     }
 
     @Test

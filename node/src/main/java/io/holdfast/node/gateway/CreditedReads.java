@@ -85,6 +85,12 @@ public final class CreditedReads {
         follower.resume();
     }
 
+    /** Reads nothing more, until a redelivery. */
+    public void halt() {
+        endCursor();
+        cursor = null;
+    }
+
     /** Call it once. */
     public void close() {
         connection.socket().releaseMemory(ReaderPosition.BYTES_MAX);

@@ -53,7 +53,7 @@ public final class OversizedRecords {
     }
 
     /** Has the headers that fit, for filters. It has no key, because a key without a value would delete an entry of a table. */
-    public static Record placeholder(Record record) {
+    private static Record placeholder(Record record) {
         Record.Builder rest = record.toBuilder().clearKey().clearValue().clearHeaders();
         int omitted = record.getKey().size() + record.getValue().size();
         int room = HEADERS_BYTES_MAX;

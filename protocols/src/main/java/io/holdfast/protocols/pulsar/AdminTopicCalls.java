@@ -52,7 +52,7 @@ final class AdminTopicCalls {
                 TopicServiceGrpc.getCreateTopicMethod(),
                 CreateTopicRequest.newBuilder()
                         .setName(call.storedName())
-                        .setConfig(PulsarTopics.config(partitions))
+                        .setConfig(PulsarTopics.config(call.name(), partitions))
                         .build());
     }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens and closes the producers of one connection. On the event loop. */
 final class ConnectionProducers {
-    static final int NAME_CHARACTERS_MAX = 200;
+    /** Clients name their producers of dead letters after a topic, a subscription and a consumer. */
+    static final int NAME_CHARACTERS_MAX = PulsarName.CHARACTERS_MAX + 3 * Consumers.NAME_CHARACTERS_MAX;
 
     /** What a producer takes from the memory for connections. */
     private static final int PRODUCER_BYTES = 2 << 10;
@@ -44,6 +45,10 @@ final class ConnectionProducers {
             this.id = id;
             this.topic = topic;
             this.name = name;
+        }
+
+        long bytes() {
+            return PRODUCER_BYTES + 2L * (name.length() + topic.local().length());
         }
 
         CompletableFuture<Void> answered() {
@@ -89,7 +94,7 @@ final class ConnectionProducers {
         checkName(name);
         Slot slot = new Slot(request.getProducerId(), PulsarName.parse(request.getTopic()), name);
         CompletableFuture<Void> replaced = close(slot.id);
-        session.connection().socket().takeMemory(PRODUCER_BYTES);
+        session.connection().socket().takeMemory(slot.bytes());
         slots.put(slot.id, slot);
         Executor loop = session.connection().loop();
         return replaced.thenCompose(ok -> gateway.topics.open(session.context(), slot.topic, true))
@@ -193,7 +198,7 @@ final class ConnectionProducers {
             return false;
         }
         slot.releaseName.run();
-        session.connection().socket().releaseMemory(PRODUCER_BYTES);
+        session.connection().socket().releaseMemory(slot.bytes());
         return true;
     }
 

@@ -117,7 +117,7 @@ final class Consumers {
 
     private void flow(CommandFlow flow) {
         int permits = Ints.saturatedCast(Integer.toUnsignedLong(flow.getMessagePermits()));
-        find(flow.getConsumerId()).ifPresent(consumer -> consumer.source().flow(permits));
+        find(flow.getConsumerId()).ifPresent(consumer -> consumer.flow(permits));
     }
 
     private void acknowledge(CommandAck ack) {

@@ -1,7 +1,7 @@
 package io.holdfast.protocols.pulsar;
 
+import com.google.common.hash.HashCode;
 import com.google.common.math.IntMath;
-import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.message.BrokerChannel;
@@ -16,6 +16,7 @@ import io.holdfast.node.message.UnsentMessages;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.QueueOrder;
+import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +25,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.CommandAck;
 import org.apache.pulsar.common.api.proto.CommandRedeliverUnacknowledgedMessages;
@@ -45,6 +48,7 @@ final class DurableSource implements MessageSource, MessageReceiver {
     private final boolean isFromEarliest;
     private final LinkCredit credit = new LinkCredit();
     private final NavigableMap<Long, HeldMessage> held = new TreeMap<>();
+    private final SoughtBatch batch;
     private @Nullable CompletableFuture<BrokerSession> session;
     private @Nullable BrokerChannel channel;
     private boolean isStandby;
@@ -60,6 +64,7 @@ final class DurableSource implements MessageSource, MessageReceiver {
             throw PulsarError.unsupported("chosen hash ranges in Key_Shared");
         }
         this.consumer = consumer;
+        batch = new SoughtBatch(consumer);
         PulsarName topic = consumer.topic();
         connection = consumer.session().connection();
         subscription = PulsarSubscription.of(consumer.session(), topic, consumer.subscription());
@@ -89,7 +94,23 @@ final class DurableSource implements MessageSource, MessageReceiver {
                 .thenCompose(ok ->
                         consumer.session().gateway().broker.open(connection::context, DeclaredNames.ROOT, this::ended));
         session = opening;
-        return opening.thenComposeAsync(this::consume, connection.loop());
+        return opening.thenCombine(loadSoughtBatch(), (opened, ok) -> opened)
+                .thenComposeAsync(this::consume, connection.loop());
+    }
+
+    private CompletableFuture<Void> loadSoughtBatch() {
+        ReaderNames seeks = consumer.session().gateway().readers;
+        HashCode key = seekKey();
+        Start sought = seeks.seek(key);
+        seeks.forgetSeek(key);
+        return sought == null ? CompletableFuture.allOf() : batch.load(sought.getOffset());
+    }
+
+    private HashCode seekKey() {
+        return ReaderNames.key(
+                connection.context(),
+                consumer.identifiedPartition(),
+                consumer.subscription() + "\n" + consumer.name() + "\n" + consumer.id());
     }
 
     private CompletableFuture<Void> consume(BrokerSession opened) {
@@ -122,16 +143,18 @@ final class DurableSource implements MessageSource, MessageReceiver {
         }
         long offset = message.offset();
         settle(offset, earlier -> earlier.settle(Verdict.RELEASE)); // its lease has ended
-        ByteString frame =
-                PulsarMessages.frame(consumer.messageCommand(offset, message.failureCount()), message.takeRecord());
-        if (frame.size() > PulsarFrame.FRAME_BYTES_MAX) { // the client would close its connection, again and again
-            message.reject("it is too large for Pulsar's clients");
+        Record record = message.takeRecord();
+        if (!batch.deliver(offset, message.failureCount())
+                && !consumer.deliver(offset, message.failureCount(), record)) {
+            message.reject("its key and headers are too large for Pulsar's clients");
             return;
         }
         credit.spend();
         held.put(offset, message);
-        consumer.session().deliver(frame);
         message.passedOn();
+        if (batch.isAcknowledged(offset)) {
+            settle(List.of(offset), Verdict.ACCEPT);
+        }
     }
 
     private void settle(long offset, Consumer<HeldMessage> how) {
@@ -146,24 +169,28 @@ final class DurableSource implements MessageSource, MessageReceiver {
         List.copyOf(offsets).forEach(offset -> settle(offset, message -> message.settle(verdict)));
     }
 
-    /** No delivered message has another ledger, or is part of a batch. */
-    private List<Long> offsets(List<MessageIdData> ids) {
+    /** No delivered message has another ledger. Only a sought batch has several messages under one id. */
+    private List<Long> offsets(List<MessageIdData> ids, Function<MessageIdData, List<Long>> ofBatch) {
         return ids.stream()
-                .filter(id ->
-                        id.getLedgerId() == consumer.topicId() && id.getEntryId() >= 0 && id.getAckSetsCount() == 0)
-                .map(MessageIdData::getEntryId)
+                .filter(id -> id.getLedgerId() == consumer.topicId() && id.getEntryId() >= 0)
+                .flatMap(id -> batch.isNamedBy(id)
+                        ? ofBatch.apply(id).stream()
+                        : Stream.of(id.getEntryId()).filter(offset -> id.getAckSetsCount() == 0))
                 .toList();
     }
 
     @Override
     public void acknowledge(CommandAck ack) {
-        List<Long> offsets = offsets(ack.getMessageIdsList());
         boolean isCumulative = ack.getAckType() == CommandAck.AckType.Cumulative;
+        if (isCumulative && (!hasSingleActive() || ack.getMessageIdsCount() != 1)) {
+            return; // as in Pulsar
+        }
+        List<Long> named = offsets(ack.getMessageIdsList(), batch::acknowledge);
+        List<Long> offsets = isCumulative && !named.isEmpty() ? List.of(named.get(named.size() - 1)) : named;
         if (ack.hasValidationError()) {
             offsets.forEach(offset -> settle(
                     offset, message -> message.reject("its client has discarded it: " + ack.getValidationError())));
-        } else if (!isCumulative
-                || (hasSingleActive() && offsets.size() == 1)) { // Pulsar ignores other cumulative ones
+        } else if (!offsets.isEmpty()) {
             // A lease can have ended unnoticed, so a receipt needs the leader's answer about the offset.
             List<Long> unsure = offsets.stream()
                     .filter(offset -> ack.hasRequestId() || !held.containsKey(offset))
@@ -194,11 +221,18 @@ final class DurableSource implements MessageSource, MessageReceiver {
     /** As in Pulsar, a single active consumer gets all its messages again, and their count does not rise. */
     @Override
     public void redeliver(CommandRedeliverUnacknowledgedMessages command) {
+        if (hasSingleActive()
+                || command.getMessageIdsCount() == 0
+                || command.getMessageIdsList().stream().anyMatch(batch::isNamedBy)) {
+            batch.sendAgain();
+        }
         if (hasSingleActive()) {
             settle(held.keySet(), Verdict.RELEASE);
         } else {
             settle(
-                    command.getMessageIdsCount() == 0 ? held.keySet() : offsets(command.getMessageIdsList()),
+                    command.getMessageIdsCount() == 0
+                            ? held.keySet()
+                            : offsets(command.getMessageIdsList(), id -> batch.offsets()),
                     Verdict.REQUEUE);
         }
     }
@@ -208,6 +242,7 @@ final class DurableSource implements MessageSource, MessageReceiver {
         connection.execute(() -> {
             isStandby = !isActive;
             if (isStandby) {
+                batch.sendAgain();
                 settle(held.keySet(), Verdict.RELEASE);
             }
             if (!options.isExclusive() && !consumer.isClosed()) {
@@ -219,8 +254,13 @@ final class DurableSource implements MessageSource, MessageReceiver {
     }
 
     @Override
-    public CompletableFuture<?> seek(Start to) {
-        return afterAcknowledgements().thenCompose(ok -> subscription.seek(to));
+    public CompletableFuture<?> seek(Start to, boolean mayMeanBatch) {
+        HashCode key = seekKey();
+        return afterAcknowledgements().thenCompose(ok -> subscription.seek(to)).thenAccept(isExact -> {
+            if (isExact && mayMeanBatch) {
+                consumer.session().gateway().readers.rememberSeek(key, to);
+            }
+        });
     }
 
     @Override
@@ -259,6 +299,7 @@ final class DurableSource implements MessageSource, MessageReceiver {
     @Override
     public CompletableFuture<?> close() {
         held.clear();
+        batch.close();
         return session == null
                 ? afterAccepts()
                 : CompletableFuture.allOf(

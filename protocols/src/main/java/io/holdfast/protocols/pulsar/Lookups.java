@@ -12,6 +12,7 @@ import org.apache.pulsar.common.api.proto.CommandLookupTopic;
 import org.apache.pulsar.common.api.proto.CommandLookupTopicResponse;
 import org.apache.pulsar.common.api.proto.CommandPartitionedTopicMetadata;
 import org.apache.pulsar.common.api.proto.CommandPartitionedTopicMetadataResponse;
+import org.jspecify.annotations.Nullable;
 
 /** Tells a client which topics and partitions there are, and where to connect. Creates nothing. */
 record Lookups(PulsarSession session) {
@@ -39,17 +40,13 @@ record Lookups(PulsarSession session) {
                 this::topics);
     }
 
-    /** Any node would do. The leader saves a hop. */
+    /** Any node would do. The leader saves a hop. A client also looks up the pattern that it wants to watch, so no name is refused here. */
     private CompletableFuture<BaseCommand> lookUp(CommandLookupTopic request) {
-        PulsarName name = PulsarName.parse(request.getTopic());
         Catalog catalog = session.gateway().core.catalog();
         if (catalog.isCutOff()) {
             throw PulsarError.cutOff();
         }
-        TopicView topic = catalog.topic(session.context(), name.stored());
-        NodeView leader = topic != null && topic.has(name.partition())
-                ? catalog.node(topic.partition(name.partition()).leader())
-                : null;
+        NodeView leader = PulsarName.match(request.getTopic()).map(this::leader).orElse(null);
         String own = session.gateway().core.config().advertised().gateways().get(PulsarGateway.NAME);
         String address = Optional.ofNullable(leader)
                 .map(node -> node.gatewayAddresses().get(PulsarGateway.NAME))
@@ -64,6 +61,14 @@ record Lookups(PulsarSession session) {
                 // Like a standalone Pulsar, a single node works behind any mapping of ports.
                 .setProxyThroughServiceUrl(catalog.nodes().size() == 1);
         return CompletableFuture.completedFuture(answer);
+    }
+
+    private @Nullable NodeView leader(PulsarName name) {
+        Catalog catalog = session.gateway().core.catalog();
+        TopicView topic = catalog.find(session.context(), name.stored());
+        return topic != null && topic.has(name.partition())
+                ? catalog.node(topic.partition(name.partition()).leader())
+                : null;
     }
 
     private static BaseCommand lookupFailed(PulsarError error, long requestId) {

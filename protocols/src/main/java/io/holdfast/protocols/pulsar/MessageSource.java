@@ -25,8 +25,12 @@ interface MessageSource {
     /** A command without ids means all unacknowledged messages. */
     void redeliver(CommandRedeliverUnacknowledgedMessages command);
 
-    /** Moves the position. The consumer is disconnected afterwards, and its client subscribes again. */
-    CompletableFuture<?> seek(Start to);
+    /**
+     * Moves the position. The consumer is disconnected afterwards, and its client subscribes again.
+     *
+     * @param mayMeanBatch whether the offset can stand for any message of the producer's batch that begins there
+     */
+    CompletableFuture<?> seek(Start to, boolean mayMeanBatch);
 
     /** The offset before which all messages are acknowledged. */
     CompletableFuture<Long> firstUnacknowledged();

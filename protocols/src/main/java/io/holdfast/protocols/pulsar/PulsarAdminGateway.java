@@ -63,7 +63,7 @@ public final class PulsarAdminGateway implements JsonGateway {
                                 Stream.of(PulsarName.DEFAULT_NAMESPACE),
                                 gateway.catalog()
                                         .topics(call.context())
-                                        .flatMap(topic -> PulsarName.ofStored(topic.name()).stream())
+                                        .flatMap(topic -> PulsarTopics.name(topic).stream())
                                         .map(PulsarName::namespace)),
                         gateway.executor());
     }

@@ -2,6 +2,7 @@ package io.holdfast.protocols.pulsar;
 
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.Errors;
@@ -9,9 +10,11 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.LookupOffsetsRequest;
 import io.holdfast.v1.PartitionOffset;
+import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,6 +45,12 @@ final class PulsarConsumer {
 
     /** The client raises it when it asks for all messages again, and discards those that were on their way. */
     private long epoch;
+
+    /** A client without a receiver queue asks for one message at a time, and closes its consumer at a batch. */
+    private boolean takesBatches;
+
+    /** The client returns a permit for each chunk, although only the whole message has spent one. */
+    private int chunkPermits;
 
     private @Nullable MessageSource source;
     private Runnable onClose = () -> {};
@@ -82,6 +91,11 @@ final class PulsarConsumer {
                 .setTopic(topic.stored())
                 .setPartition(topic.partition())
                 .build();
+    }
+
+    /** With the id of the topic, which the consumer has from its start. */
+    TopicPartition identifiedPartition() {
+        return partition().toBuilder().setTopicId(topicId).build();
     }
 
     long topicId() {
@@ -128,6 +142,44 @@ final class PulsarConsumer {
         return closed != null;
     }
 
+    void flow(int permits) {
+        takesBatches |= permits > 1;
+        int returned = Math.min(permits, chunkPermits);
+        chunkPermits -= returned;
+        source().flow(permits - returned);
+    }
+
+    boolean takesBatches() {
+        return takesBatches;
+    }
+
+    /**
+     * Returns false if no frames can carry the record. The first message of a producer's batch arrives as a batch of its own, so that a seek
+     * to its id differs from a seek to the producer's ids: see {@link SoughtBatch}.
+     */
+    boolean deliver(long offset, int redeliveries, Record record) {
+        BaseCommand command = messageCommand(offset, redeliveries);
+        if (takesBatches && PulsarMessages.batchSize(record) > 0 && deliverBatch(command, List.of(record))) {
+            return true;
+        }
+        List<ByteString> frames = PulsarMessages.frames(command, record);
+        if (frames.isEmpty()) {
+            return false;
+        }
+        chunkPermits += frames.size() - 1;
+        session.deliver(frames);
+        return true;
+    }
+
+    /** Returns false if the records do not fit into a frame. */
+    boolean deliverBatch(BaseCommand command, List<Record> records) {
+        ByteString frame = PulsarMessages.batchFrame(command, records);
+        if (frame != null) {
+            session.deliver(List.of(frame));
+        }
+        return frame != null;
+    }
+
     BaseCommand messageCommand(long offset, int redeliveries) {
         BaseCommand command = PulsarFrame.of(BaseCommand.Type.MESSAGE);
         CommandMessage message = command.setMessage().setConsumerId(id).setRedeliveryCount(redeliveries);
@@ -162,7 +214,8 @@ final class PulsarConsumer {
             String own = core.config().advertised().gateways().get(PulsarGateway.NAME);
             notice.setAssignedBrokerServiceUrl("pulsar://" + own).setAssignedBrokerServiceUrlTls("pulsar+ssl://" + own);
         }
-        return source().seek(to).thenComposeAsync(ok -> disconnect(notice), loop);
+        boolean mayMeanBatch = to.hasOffset() && request.getMessageId().getAckSetsCount() == 0;
+        return source().seek(to, mayMeanBatch).thenComposeAsync(ok -> disconnect(notice), loop);
     }
 
     /** The offset can be outside the log. In a seek, the first bit of {@code ack_set} is the index in a producer's batch. */
@@ -174,12 +227,16 @@ final class PulsarConsumer {
         if (messageId.getLedgerId() != topicId || messageId.getEntryId() < 0) {
             return Start.newBuilder().setEarliest(true).build();
         }
-        BitSet unread = BitSet.valueOf(IntStream.range(0, messageId.getAckSetsCount())
-                .mapToLong(messageId::getAckSetAt)
-                .toArray());
         return Start.newBuilder()
-                .setOffset(LongMath.saturatedAdd(messageId.getEntryId(), Math.max(0, unread.nextSetBit(0))))
+                .setOffset(LongMath.saturatedAdd(
+                        messageId.getEntryId(), Math.max(0, ackSet(messageId).nextSetBit(0))))
                 .build();
+    }
+
+    static BitSet ackSet(MessageIdData id) {
+        return BitSet.valueOf(IntStream.range(0, id.getAckSetsCount())
+                .mapToLong(id::getAckSetAt)
+                .toArray());
     }
 
     private static Start startAt(long timeMs) {

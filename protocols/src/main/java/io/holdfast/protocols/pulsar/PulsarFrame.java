@@ -91,6 +91,13 @@ record PulsarFrame(BaseCommand command, ByteBuf payload) {
         return begin(command, 0, 0).array();
     }
 
+    /** A client discards a larger body, and closes its connection at a larger frame. */
+    static boolean fits(BaseCommand command, MessageMetadata metadata, ByteString body) {
+        long headBytes =
+                3L * Integer.BYTES + CHECKSUM_BYTES + command.getSerializedSize() + metadata.getSerializedSize();
+        return body.size() <= MESSAGE_BYTES_MAX && headBytes + body.size() <= FRAME_BYTES_MAX;
+    }
+
     /** Does not copy a large body. */
     static ByteString encode(BaseCommand command, MessageMetadata metadata, ByteString body) {
         int metadataBytes = metadata.getSerializedSize();

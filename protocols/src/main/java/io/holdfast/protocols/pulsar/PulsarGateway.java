@@ -6,6 +6,7 @@ import io.holdfast.node.gateway.CommandGateway;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.OpenConnections;
+import io.holdfast.node.gateway.OversizedRecords;
 import io.holdfast.node.message.BrokerSession;
 
 /** Serves clients that speak the binary protocol of Pulsar. Each node serves all topics. */
@@ -16,6 +17,7 @@ public final class PulsarGateway implements CommandGateway {
     final BrokerSession.Opener broker;
     final GatewayMetrics metrics;
     final PulsarTopics topics;
+    final OversizedRecords oversized;
     final ReaderNames readers = new ReaderNames();
     final OpenConnections<PulsarSession> connections;
 
@@ -24,6 +26,7 @@ public final class PulsarGateway implements CommandGateway {
         this.core = core;
         metrics = core.newMetrics(NAME);
         topics = new PulsarTopics(core);
+        oversized = new OversizedRecords(core.config().legacy().sendsPlaceholders());
         connections = new OpenConnections<>(metrics.connections());
     }
 
@@ -37,6 +40,7 @@ public final class PulsarGateway implements CommandGateway {
         new Consumers(session).addTo(commands);
         new PulsarSchemas(core).addTo(session, commands);
         new Lookups(session).addTo(commands);
+        new TopicWatchers(session).addTo(commands);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.pulsar;
 
+import com.google.common.math.IntMath;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
@@ -8,13 +9,17 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.Header;
 import io.holdfast.v1.Record;
+import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.apache.pulsar.common.api.proto.BaseCommand;
 import org.apache.pulsar.common.api.proto.KeyValue;
 import org.apache.pulsar.common.api.proto.MessageMetadata;
 import org.apache.pulsar.common.api.proto.SingleMessageMetadata;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates between messages and records. A property is a header, and the ordering key is the message group. The record's time is the
@@ -34,7 +39,27 @@ final class PulsarMessages {
     /** Marks a key that clients get in base64. */
     private static final String BINARY_KEY = PREFIX + "binary-key";
 
+    /** On the first record of a producer's batch: the number of its messages. */
+    private static final String BATCH = PREFIX + "batch";
+
     private PulsarMessages() {}
+
+    /** Marks the first of several records that their producer knows under one entry id. */
+    static Record beginningBatch(Record record, int messages) {
+        return record.toBuilder()
+                .addHeaders(header(BATCH, Integer.toString(messages)))
+                .build();
+    }
+
+    /** The number of messages in the batch that begins with this record; 0 if none does. */
+    static int batchSize(Record record) {
+        for (Header header : record.getHeadersList()) {
+            if (header.getName().equals(BATCH)) {
+                return (int) Longs.constrainToRange(number(header.getValue().toStringUtf8()), 0, SentBatch.PARTS_MAX);
+            }
+        }
+        return 0;
+    }
 
     /**
      * @param send what all messages of a batch share
@@ -89,13 +114,46 @@ final class PulsarMessages {
                 .build();
     }
 
-    /** The frame that delivers a record of any protocol. */
-    static ByteString frame(BaseCommand command, Record record) {
-        return PulsarFrame.encode(command, metadata(record), record.getValue());
+    /**
+     * The frames that deliver a record of any protocol: one, or chunks that the client joins. Empty if its key and headers alone are too large.
+     */
+    static List<ByteString> frames(BaseCommand command, Record record) {
+        MessageMetadata message = metadata(record);
+        ByteString value = record.getValue();
+        if (PulsarFrame.fits(command, message, value)) {
+            return List.of(PulsarFrame.encode(command, message, value));
+        }
+        // The client takes the metadata of the last chunk, so that one has a single byte of the value.
+        int last = value.size() - 1;
+        int chunks = IntMath.divide(Math.max(0, last), PulsarFrame.MESSAGE_BYTES_MAX, RoundingMode.UP) + 1;
+        String uuid = UUID.randomUUID().toString();
+        List<ByteString> frames = new ArrayList<>();
+        for (int i = 0; i < chunks; i++) {
+            boolean isLast = i == chunks - 1;
+            MessageMetadata chunk = (isLast
+                            ? message
+                            : metadata(Record.newBuilder()
+                                    .setEventTime(record.getEventTime())
+                                    .setValue(value)
+                                    .build()))
+                    .setUuid(uuid)
+                    .setChunkId(i)
+                    .setNumChunksFromMsg(chunks)
+                    .setTotalChunkMsgSize(value.size());
+            int from = i * PulsarFrame.MESSAGE_BYTES_MAX;
+            ByteString part = isLast
+                    ? value.substring(Math.max(0, last))
+                    : value.substring(from, Math.min(last, from + PulsarFrame.MESSAGE_BYTES_MAX));
+            if (!PulsarFrame.fits(command, chunk, part)) {
+                return List.of();
+            }
+            frames.add(PulsarFrame.encode(command, chunk, part));
+        }
+        return frames;
     }
 
-    /** The frame that delivers records as one batch. They get the producer, publish time and schema of the last one. */
-    static ByteString batchFrame(BaseCommand command, List<Record> records) {
+    /** The frame that delivers records as one batch; null if they are too large. They get the producer, publish time and schema of the last one. */
+    static @Nullable ByteString batchFrame(BaseCommand command, List<Record> records) {
         ByteString body = ByteString.EMPTY;
         for (Record record : records) {
             byte[] single = single(metadata(record))
@@ -115,7 +173,7 @@ final class PulsarMessages {
         if (last.hasSchemaVersion()) {
             batch.setSchemaVersion(last.getSchemaVersion());
         }
-        return PulsarFrame.encode(command, batch, body);
+        return PulsarFrame.fits(command, batch, body) ? PulsarFrame.encode(command, batch, body) : null;
     }
 
     private static MessageMetadata metadata(Record record) {
@@ -138,6 +196,7 @@ final class PulsarMessages {
                 case PUBLISH_MS -> message.setPublishTime(number(value)).setEventTime(timeMs);
                 case SCHEMA_VERSION -> message.setSchemaVersion(Longs.toByteArray(number(value)));
                 case BINARY_KEY -> isKeyBinary = true;
+                case BATCH -> {}
                 case HeaderNames.MESSAGE_GROUP ->
                     message.setOrderingKey(header.getValue().toByteArray());
                 case HeaderNames.DELIVER_AT_MS -> message.setDeliverAtTime(number(value));

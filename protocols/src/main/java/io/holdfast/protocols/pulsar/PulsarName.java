@@ -18,6 +18,9 @@ record PulsarName(String namespace, String local, int index) {
     static final String DEFAULT_NAMESPACE = "public/default";
     static final int WHOLE = -1;
 
+    /** Clients name a retry topic after a topic and a subscription. */
+    static final int CHARACTERS_MAX = 2_000;
+
     private static final String SCHEME = "persistent://";
     private static final String SUFFIX = "-partition-";
     private static final Pattern NAMESPACE = Pattern.compile("[-=:.\\w]+/[-=:.\\w]+");
@@ -32,13 +35,15 @@ record PulsarName(String namespace, String local, int index) {
         PulsarName parsed = match(name)
                 .orElseThrow(() -> new PulsarError(
                         ServerError.InvalidTopicName, "name a topic as TOPIC or " + SCHEME + "TENANT/NAMESPACE/TOPIC"));
-        if (!DeclaredNames.queue(parsed.stored()).name().equals(parsed.local)) { // patterns would not find it
-            throw new PulsarError(ServerError.InvalidTopicName, "use a shorter name for the topic");
+        if (parsed.withIndex(WHOLE).toString().length() > CHARACTERS_MAX) {
+            throw new PulsarError(
+                    ServerError.InvalidTopicName, "name a topic with at most " + CHARACTERS_MAX + " characters");
         }
         return parsed;
     }
 
-    private static Optional<PulsarName> match(String name) {
+    /** Empty if {@link #parse} would refuse the form of the name. */
+    static Optional<PulsarName> match(String name) {
         return Optional.of(NAME.matcher(name))
                 .filter(Matcher::matches)
                 .map(parts -> new PulsarName(

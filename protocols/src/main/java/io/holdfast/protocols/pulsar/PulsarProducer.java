@@ -2,12 +2,14 @@ package io.holdfast.protocols.pulsar;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.ReplyQueue;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.subject.router.NumberedPublisher;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.PublishResult;
+import io.holdfast.v1.Record;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.common.api.proto.BaseCommand;
@@ -98,10 +100,12 @@ final class PulsarProducer {
             throw new PulsarError(ServerError.TopicNotFound, "open the producer again: its topic was replaced");
         }
         SentBatch.Unpacked unpacked = batch.unpack(WallClock.millis());
-        CompletableFuture<List<PublishResult>> stored = publisher.publish(unpacked.records(), unpacked.numbers());
-        session.gateway()
-                .metrics
-                .published(session.connection(), unpacked.records().size());
+        List<Record> records = unpacked.records();
+        if (records.size() > 1 && session.gateway().core.catalog().supports(FeatureLevel.FIFTH)) {
+            records.set(0, PulsarMessages.beginningBatch(records.get(0), records.size()));
+        }
+        CompletableFuture<List<PublishResult>> stored = publisher.publish(records, unpacked.numbers());
+        session.gateway().metrics.published(session.connection(), records.size());
         return stored;
     }
 

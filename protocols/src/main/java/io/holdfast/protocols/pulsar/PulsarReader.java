@@ -4,10 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.hash.HashCode;
 import com.google.common.math.LongMath;
-import com.google.protobuf.ByteString;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CreditedReads;
 import io.holdfast.node.gateway.GatewayOperations;
-import io.holdfast.node.gateway.OversizedRecords;
 import io.holdfast.node.request.Headers;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.LogServiceGrpc;
@@ -15,7 +14,6 @@ import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StoredRecord;
-import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -54,6 +52,9 @@ final class PulsarReader implements MessageSource {
     private @Nullable HashCode key;
     private @Nullable CreditedReads reads;
 
+    /** Why the reader gets no further message. The protocol has no error for a delivery, so the client learns it when it asks for the last id. */
+    private @Nullable Refusal obstacle;
+
     PulsarReader(PulsarConsumer consumer, CommandSubscribe request) {
         this.consumer = consumer;
         session = consumer.session();
@@ -77,12 +78,12 @@ final class PulsarReader implements MessageSource {
 
     @Override
     public CompletableFuture<?> start() {
-        key = names.claim(session.context(), partition(), consumer.subscription());
+        key = names.claim(session.context(), consumer.identifiedPartition(), consumer.subscription());
         Start start = chooseStart(names.seek(key));
         reads = new CreditedReads(
                 session.connection(),
                 session.gateway().core.operations(),
-                partition(),
+                consumer.identifiedPartition(),
                 this::deliver,
                 failure -> consumer.disconnect());
         return offset(start)
@@ -94,10 +95,6 @@ final class PulsarReader implements MessageSource {
                             }
                         },
                         session.connection().loop());
-    }
-
-    private TopicPartition partition() {
-        return consumer.partition().toBuilder().setTopicId(consumer.topicId()).build();
     }
 
     private Start chooseStart(@Nullable Start sought) {
@@ -123,28 +120,38 @@ final class PulsarReader implements MessageSource {
                 .checked(
                         session.context(),
                         LogServiceGrpc.getReadMethod(),
-                        ReadRequest.newBuilder().setPartition(partition()).build(),
+                        ReadRequest.newBuilder()
+                                .setPartition(consumer.identifiedPartition())
+                                .build(),
                         context -> operations.offsets(
-                                context, List.of(partition()), (start.hasOffset() ? LATEST : start).toBuilder()))
+                                context,
+                                List.of(consumer.identifiedPartition()),
+                                (start.hasOffset() ? LATEST : start).toBuilder()))
                 .thenApply(found -> start.hasOffset() ? Math.min(start.getOffset(), found.get(0)) : found.get(0));
     }
 
     private int deliver(StoredRecord stored) {
-        ByteString frame = frame(stored.getOffset(), stored.getRecord());
-        session.deliver(
-                frame.size() <= PulsarFrame.FRAME_BYTES_MAX
-                        ? frame
-                        : frame(stored.getOffset(), OversizedRecords.placeholder(stored.getRecord())));
-        return stored.getOffset() == batched ? batchIndex + 1 : 1;
-    }
-
-    private ByteString frame(long offset, Record record) {
-        if (offset != batched) {
-            return PulsarMessages.frame(consumer.messageCommand(offset, 0), record);
+        long offset = stored.getOffset();
+        if (offset == batched) {
+            List<Record> batch = new ArrayList<>(Collections.nCopies(batchIndex, Record.getDefaultInstance()));
+            batch.add(stored.getRecord());
+            if (consumer.deliverBatch(consumer.messageCommand(batched - batchIndex, 0), batch)) {
+                return batchIndex + 1;
+            }
+            batched = NO_BATCH;
         }
-        List<Record> batch = new ArrayList<>(Collections.nCopies(batchIndex, Record.getDefaultInstance()));
-        batch.add(record);
-        return PulsarMessages.batchFrame(consumer.messageCommand(batched - batchIndex, 0), batch);
+        try {
+            if (!consumer.deliver(offset, 0, stored.getRecord())) {
+                consumer.deliver(
+                        offset,
+                        0,
+                        session.gateway().oversized.replacement(consumer.topic().stored(), stored));
+            }
+        } catch (Refusal tooLarge) {
+            obstacle = tooLarge;
+            requireNonNull(reads).halt();
+        }
+        return 1;
     }
 
     @Override
@@ -184,7 +191,7 @@ final class PulsarReader implements MessageSource {
     }
 
     @Override
-    public CompletableFuture<?> seek(Start to) {
+    public CompletableFuture<?> seek(Start to, boolean mayMeanBatch) {
         HashCode own = requireNonNull(key);
         return offset(to)
                 .thenAccept(offset -> names.rememberSeek(
@@ -194,6 +201,9 @@ final class PulsarReader implements MessageSource {
 
     @Override
     public CompletableFuture<Long> firstUnacknowledged() {
+        if (obstacle != null) {
+            throw obstacle;
+        }
         return CompletableFuture.completedFuture(requireNonNull(reads).firstUnacknowledged());
     }
 

@@ -68,9 +68,9 @@ final class PulsarSession implements CommandConnection.Protocol {
         connection.output().answer(PulsarFrame.encode(command));
     }
 
-    /** Sends a frame of {@link PulsarMessages}. Any thread. */
-    void deliver(ByteString frame) {
-        connection.output().delivery(frame);
+    /** Sends the frames of one message. Any thread. */
+    void deliver(List<ByteString> frames) {
+        frames.forEach(connection.output()::delivery);
         gateway.metrics.delivered(connection, 1);
     }
 
@@ -174,13 +174,16 @@ final class PulsarSession implements CommandConnection.Protocol {
         producers.addTo(commands);
         gateway.serve(this, commands);
         BaseCommand answer = PulsarFrame.of(BaseCommand.Type.CONNECTED);
-        // Without this feature, Java's client gives the same retry topic to equal subscriptions of different topics.
+        // Without the first feature, Java's client gives the same retry topic to equal subscriptions of different
+        // topics.
         answer.setConnected()
                 .setServerVersion("Holdfast " + gateway.core.version())
                 .setProtocolVersion(Math.min(clientVersion, PROTOCOL_VERSION))
                 .setMaxMessageSize(PulsarFrame.MESSAGE_BYTES_MAX)
                 .setFeatureFlags()
-                .setSupportsGetPartitionedMetadataWithoutAutoCreation(true);
+                .setSupportsGetPartitionedMetadataWithoutAutoCreation(true)
+                .setSupportsTopicWatchers(true)
+                .setSupportsTopicWatcherReconcile(true);
         send(answer);
     }
 

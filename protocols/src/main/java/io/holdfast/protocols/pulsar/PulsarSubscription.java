@@ -105,8 +105,8 @@ record PulsarSubscription(PulsarSession session, TopicPartition partition, Strin
                         session.connection().loop());
     }
 
-    /** An offset outside the log stands for the nearer end. */
-    CompletableFuture<Void> seek(Start to) {
+    /** An offset outside the log stands for the nearer end, and the result is then false. */
+    CompletableFuture<Boolean> seek(Start to) {
         SeekQueueGroupRequest request = SeekQueueGroupRequest.newBuilder()
                 .setTopic(partition.getTopic())
                 .setName(group)
@@ -118,7 +118,7 @@ record PulsarSubscription(PulsarSession session, TopicPartition partition, Strin
                 .thenCompose(response -> {
                     SoughtPartition result = response.getPartitions(0);
                     if (!result.hasError()) {
-                        return CompletableFuture.completedFuture(null);
+                        return CompletableFuture.completedFuture(true);
                     }
                     Refusal refusal = Errors.refusal(result.getError());
                     if (!to.hasOffset() || refusal.reason() != ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE) {
@@ -130,7 +130,8 @@ record PulsarSubscription(PulsarSession session, TopicPartition partition, Strin
                             .thenCompose(first -> seek((to.getOffset() < first.get(0)
                                             ? earliest
                                             : Start.newBuilder().setLatest(true))
-                                    .build()));
+                                    .build()))
+                            .thenApply(ok -> false);
                 });
     }
 

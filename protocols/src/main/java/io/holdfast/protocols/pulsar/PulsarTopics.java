@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pulsar.common.api.proto.ServerError;
@@ -20,6 +21,28 @@ record PulsarTopics(GatewayContext gateway) {
 
     /** Leaves room for the headers of the largest message. */
     private static final int RECORD_BYTES_MAX = PulsarFrame.MESSAGE_BYTES_MAX + (128 << 10);
+
+    /** The setting with the whole name of a topic whose name in Holdfast ends with a digest. */
+    private static final String LONG_NAME = "holdfast.pulsar.name";
+
+    /** A partition, or a topic that is not partitioned. */
+    record Listed(PulsarName name, long topicId) {}
+
+    /** Of a new topic. */
+    static TopicConfig config(PulsarName name, int partitions) {
+        return PulsarName.ofStored(name.stored()).equals(Optional.of(name))
+                ? config(partitions)
+                : config(partitions).toBuilder()
+                        .putKafkaSettings(LONG_NAME, name.toString())
+                        .build();
+    }
+
+    /** Empty if no client of Pulsar can name the topic. */
+    static Optional<PulsarName> name(TopicView topic) {
+        return PulsarName.match(topic.config().getKafkaSettingsOrDefault(LONG_NAME, ""))
+                .filter(name -> name.stored().equals(topic.name()))
+                .or(() -> PulsarName.ofStored(topic.name()));
+    }
 
     /** @param partitions 0 for a topic that is not partitioned */
     static TopicConfig config(int partitions) {
@@ -49,7 +72,7 @@ record PulsarTopics(GatewayContext gateway) {
     CompletableFuture<TopicView> open(RequestContext context, PulsarName name, boolean mayCreate) {
         return find(context, name).thenCompose(found -> {
             if (found.isEmpty() && mayCreate && name.index() == PulsarName.WHOLE) {
-                return gateway.createIfAbsent(context, name.stored(), config(0))
+                return gateway.createIfAbsent(context, name.stored(), config(name, 0))
                         .thenCompose(ok -> open(context, name, false));
             }
             TopicView topic =
@@ -65,20 +88,25 @@ record PulsarTopics(GatewayContext gateway) {
         return new PulsarError(ServerError.TopicNotFound, "create the topic " + name + ": it does not exist");
     }
 
-    /** The topics of a namespace that the caller may see. One that is partitioned appears as its partitions. */
+    /** See {@link #known}. By the current metadata. */
     CompletableFuture<List<PulsarName>> list(RequestContext context, String namespace) {
         return gateway.catalog()
                 .refreshed()
                 .thenApplyAsync(
-                        ok -> gateway.catalog()
-                                .topics(context)
-                                .flatMap(
-                                        topic -> PulsarName.ofStored(topic.name())
-                                                .filter(name -> name.namespace().equals(namespace))
-                                                .stream()
-                                                .flatMap(name -> expanded(name, partitions(topic))))
+                        ok -> known(context, namespace, name -> true)
+                                .map(Listed::name)
                                 .toList(),
                         gateway.executor());
+    }
+
+    /** The topics of a namespace that the caller may see, as far as this node knows. One that is partitioned appears as its partitions. */
+    Stream<Listed> known(RequestContext context, String namespace, Predicate<PulsarName> isWanted) {
+        return gateway.catalog()
+                .topics(context)
+                .flatMap(topic -> name(topic).stream()
+                        .filter(name -> name.namespace().equals(namespace) && isWanted.test(name))
+                        .flatMap(name -> expanded(name, partitions(topic)))
+                        .map(name -> new Listed(name, topic.id())));
     }
 
     private static Stream<PulsarName> expanded(PulsarName name, int partitions) {

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pulsar.common.api.proto.ServerError;
 import org.jspecify.annotations.Nullable;
 
-/** The subscriptions of one node that are not durable. A seek makes the client subscribe again, so its target waits here. Any thread. */
+/** The subscriptions of one node that are not durable. A seek makes the client subscribe again, so its target waits here, as does that of a {@link SoughtBatch}. Any thread. */
 final class ReaderNames {
     private static final int SEEKS_MAX = 10_000;
     private static final Duration SEEK_LIFE = Duration.ofMinutes(5);
@@ -26,13 +26,18 @@ final class ReaderNames {
             .expireAfterWrite(SEEK_LIFE)
             .build();
 
-    /** Returns the key for the other methods. Each user has names of its own. */
-    HashCode claim(RequestContext context, TopicPartition partition, String subscription) {
-        HashCode key = Hashing.sha256()
+    /** For the other methods. Each user has names of its own. */
+    static HashCode key(RequestContext context, TopicPartition partition, String name) {
+        return Hashing.sha256()
                 .hashString(
                         partition.getTopicId() + " " + partition.getPartition() + " " + context.principal() + "\n"
-                                + subscription,
+                                + name,
                         UTF_8);
+    }
+
+    /** Returns the {@link #key}. */
+    HashCode claim(RequestContext context, TopicPartition partition, String subscription) {
+        HashCode key = key(context, partition, subscription);
         if (!connected.add(key)) {
             throw new PulsarError(
                     ServerError.ConsumerBusy, "use another name: a subscription that is not durable has one consumer");

@@ -27,6 +27,9 @@ record SentBatch(CommandSend command, MessageMetadata metadata, ByteBuf body) {
     /** Messages and their properties, together. */
     static final int PARTS_MAX = 100_000;
 
+    /** Each record has a copy of its producer's name. */
+    static final int NAMES_CHARACTERS_MAX = 20_000_000;
+
     /** The objects of one message, roughly. */
     private static final int MESSAGE_BYTES = 256;
 
@@ -55,6 +58,9 @@ record SentBatch(CommandSend command, MessageMetadata metadata, ByteBuf body) {
         }
         ConnectionProducers.checkName(metadata.getProducerName());
         checkParts(metadata.getNumMessagesInBatch());
+        if ((long) metadata.getProducerName().length() * metadata.getNumMessagesInBatch() > NAMES_CHARACTERS_MAX) {
+            throw PulsarError.notAllowed("send fewer messages in one batch, or give the producer a shorter name");
+        }
         return new SentBatch(command, metadata, payload);
     }
 
@@ -72,7 +78,7 @@ record SentBatch(CommandSend command, MessageMetadata metadata, ByteBuf body) {
     long unpackedBytes() {
         return body.capacity()
                 + (isCompressed() ? metadata.getUncompressedSize() : 0)
-                + (long) MESSAGE_BYTES * metadata.getNumMessagesInBatch();
+                + (long) (MESSAGE_BYTES + metadata.getProducerName().length()) * metadata.getNumMessagesInBatch();
     }
 
     Unpacked unpack(long nowMs) {

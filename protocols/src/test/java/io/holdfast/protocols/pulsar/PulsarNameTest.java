@@ -31,7 +31,7 @@ class PulsarNameTest {
 
     @Test
     void shouldRefuseOtherNames() {
-        for (String name : List.of("", "a/b", "persistent://x", "non-persistent://a/b/c", "a/b/", "x".repeat(300))) {
+        for (String name : List.of("", "a/b", "persistent://x", "non-persistent://a/b/c", "a/b/", "x".repeat(2_000))) {
             assertThatThrownBy(() -> PulsarName.parse(name)).isInstanceOf(PulsarError.class);
         }
     }

@@ -27,7 +27,7 @@ public final class SendFuzzer {
         try {
             for (Record record :
                     SentBatch.of(new PulsarFrame(send(0), in)).unpack(0).records()) {
-                ByteString delivered = PulsarMessages.frame(send(0), record);
+                ByteString delivered = PulsarMessages.frames(send(0), record).get(0);
                 assertThat(ByteBufUtil.getBytes(SentBatch.of(decode(delivered)).body()))
                         .isEqualTo(record.getValue().toByteArray());
             }

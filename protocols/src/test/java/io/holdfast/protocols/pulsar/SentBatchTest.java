@@ -40,7 +40,7 @@ class SentBatchTest {
         for (int i = 0; i < 300; i++) {
             ByteString sent = message(random);
 
-            assertThat(PulsarMessages.frame(send(0), records(sent).get(0))).isEqualTo(sent);
+            assertThat(PulsarMessages.frames(send(0), records(sent).get(0))).containsExactly(sent);
         }
     }
 
@@ -114,8 +114,9 @@ class SentBatchTest {
                 .addHeaders(RecordAttributes.header("color", "red"))
                 .build();
 
-        MessageMetadata delivered =
-                SentBatch.of(decode(PulsarMessages.frame(send(0), record))).metadata();
+        MessageMetadata delivered = SentBatch.of(
+                        decode(PulsarMessages.frames(send(0), record).get(0)))
+                .metadata();
 
         assertThat(delivered.getPartitionKey()).isEqualTo("/wA=");
         assertThat(delivered.isPartitionKeyB64Encoded()).isTrue();

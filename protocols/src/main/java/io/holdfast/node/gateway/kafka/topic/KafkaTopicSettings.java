@@ -16,6 +16,7 @@ import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.RETENTION_MS;
 import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.TIMESTAMP_TYPE;
 import static io.holdfast.node.gateway.kafka.topic.KafkaSetting.TOMBSTONES_MS;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * fields, because other protocols change only those.
  */
 final class KafkaTopicSettings {
+    /** Of the entries that Holdfast keeps among these settings. Kafka's clients neither see nor change them. */
+    private static final String OWN_PREFIX = "holdfast.";
+
     private static final long MILLIS_MAX = GatewaySettings.DURATION_MS_MAX;
     /** Larger sizes are no limit. The numbers of JavaScript are exact up to here. */
     static final long BYTES_MAX = 1L << 53;
@@ -102,6 +106,7 @@ final class KafkaTopicSettings {
         });
         TopicConfig after = withFields(before, settings);
         settings.entrySet().removeAll(ofFields(after).entrySet());
+        settings.putAll(Maps.filterKeys(before.getKafkaSettingsMap(), name -> name.startsWith(OWN_PREFIX)));
         return after.toBuilder()
                 .clearKafkaSettings()
                 .putAllKafkaSettings(settings)
