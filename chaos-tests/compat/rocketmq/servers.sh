@@ -4,9 +4,9 @@
 . "$(dirname "$0")/../comparison.sh"
 export NAMESRV_ADDR=127.0.0.1:9876
 
-# One broker. It has its default settings, but allows filters in SQL.
+# One broker. It has its default settings, but allows filters in SQL, and refuses no request that waits for a slow machine.
 start_original() {
-  printf '%s\n' brokerName=broker-a brokerIP1=127.0.0.1 enablePropertyFilter=true > "$work/broker.conf"
+  printf '%s\n' brokerName=broker-a brokerIP1=127.0.0.1 enablePropertyFilter=true brokerFastFailureEnable=false > "$work/broker.conf"
   start_rocketmq namesrv.NamesrvStartup
   start_rocketmq broker.BrokerStartup -c "$work/broker.conf"
 }

@@ -77,7 +77,7 @@ class RocketMqIT {
     static void start() throws Exception {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.ROCKETMQ, RunningCluster.KAFKA));
         client = cluster.connect();
-        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
+        await("feature level 5", PATIENCE, () -> client.cluster().describe().featureLevel() >= 5);
         producer = started(new DefaultMQProducer("producers"));
     }
 
@@ -246,19 +246,7 @@ class RocketMqIT {
     @Test
     void shouldDeliverOnlyCommittedHalfMessages() throws Exception {
         create("payments");
-        TransactionMQProducer shop = new TransactionMQProducer("payments");
-        shop.setTransactionListener(new TransactionListener() {
-            @Override
-            public LocalTransactionState executeLocalTransaction(Message message, Object outcome) {
-                return (LocalTransactionState) outcome;
-            }
-
-            @Override
-            public LocalTransactionState checkLocalTransaction(MessageExt message) {
-                return text(message).equals("asked") ? COMMIT_MESSAGE : UNKNOW;
-            }
-        });
-        shutdowns.add(started(shop)::shutdown);
+        TransactionMQProducer shop = transactional("payments");
 
         shop.sendMessageInTransaction(message("payments", "undecided"), UNKNOW);
         shop.sendMessageInTransaction(message("payments", "rolled back"), ROLLBACK_MESSAGE);
@@ -268,6 +256,71 @@ class RocketMqIT {
         assertThat(receive(consumer("payments", "payments"), 2))
                 .map(RocketMqIT::text)
                 .containsExactlyInAnyOrder("committed", "asked");
+    }
+
+    @Test
+    void shouldPublishEachCommitOfAReusedObject() throws Exception {
+        create("bookings");
+        TransactionMQProducer shop = transactional("bookings");
+        Message reused = message("bookings", "seat");
+
+        for (LocalTransactionState outcome :
+                List.of(UNKNOW, COMMIT_MESSAGE, ROLLBACK_MESSAGE, COMMIT_MESSAGE, COMMIT_MESSAGE)) {
+            shop.sendMessageInTransaction(reused, outcome);
+        }
+        List<MessageExt> received = receive(consumer("bookings", "bookings"), 3);
+
+        shop.sendMessageInTransaction(received.get(0), COMMIT_MESSAGE);
+        await("the forwarded message", PATIENCE, () -> received.size() == 4);
+        assertThat(received).map(MessageExt::getMsgId).containsOnly(reused.getTransactionId());
+    }
+
+    @Test
+    void shouldTakeOnlyAnUnchangedObjectForADuplicate() throws Exception {
+        CommandLineRun.run(
+                0,
+                "topic",
+                "create",
+                "deduplicated",
+                "--partitions",
+                "1",
+                "--dedup-window",
+                "1h",
+                "--address",
+                cluster.address(1));
+        Message reused = message("deduplicated", "first");
+
+        assertThat(producer.send(reused).getQueueOffset()).isZero();
+        assertThat(producer.send(reused).getQueueOffset()).isZero();
+        reused.setBody(new byte[1]);
+        assertThat(producer.send(reused).getQueueOffset()).isOne();
+        reused.setTags("other");
+        assertThat(producer.send(reused).getQueueOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldLetTheFirstSendChooseTheQueuesOfAWaitingConsumer() throws Exception {
+        List<MessageExt> received = receive(consumer("early", "queues-1"), 0);
+        DefaultMQProducer sender = started(new DefaultMQProducer("queues"));
+        shutdowns.add(sender::shutdown);
+
+        for (int queues : List.of(1, 16)) {
+            sender.setDefaultTopicQueueNums(queues);
+            sender.send(message("queues-" + queues, "first"));
+
+            assertThat(sender.fetchPublishMessageQueues("queues-" + queues)).hasSize(3 * Math.min(queues, 8));
+        }
+        await("the first message", PATIENCE, () -> received.size() == 1);
+    }
+
+    @Test
+    void shouldServeAnOrderedConsumerWhoseIdNamesManyServers() throws Exception {
+        create("addressed");
+        producer.send(message("addressed", "found"));
+        DefaultMQPushConsumer consumer = consumer("addressed", "addressed");
+        consumer.setInstanceName("holdfast-0.holdfast-nodes.messaging.svc.cluster.local:9876;".repeat(5));
+
+        assertThat(receive(consumer, 1)).map(RocketMqIT::text).containsExactly("found");
     }
 
     @Test
@@ -404,6 +457,20 @@ class RocketMqIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void shouldLetALookupCreateItsTopicOnlyWithTheSetting() throws IOException {
+        Request lookup = new Request(RequestCode.GET_ROUTEINFO_BY_TOPIC, Map.of("topic", "looked-up"), "");
+        try (EmbeddedCluster legacy = EmbeddedCluster.startWith(
+                        1, List.of(RunningCluster.ROCKETMQ, "legacy.rocketmq-lookups-create=true"));
+                RocketMqSocket creating = socket(legacy, 1);
+                RocketMqSocket usual = socket(cluster, 1)) {
+            assertThat(usual.ask(lookup).code()).isEqualTo(ResponseCode.TOPIC_NOT_EXIST);
+            assertThat(creating.ask(lookup).confirmed().body()).contains("\"readQueueNums\":4");
+            legacy.passed();
+        }
+    }
+
     private static Request locks(int code, String member) {
         return new Request(
                 code,
@@ -428,6 +495,24 @@ class RocketMqIT {
 
     private static void create(String topic) {
         client.topics().create(topic, 1, 3);
+    }
+
+    /** The argument of a send is its outcome. */
+    private TransactionMQProducer transactional(String group) throws MQClientException {
+        TransactionMQProducer shop = new TransactionMQProducer(group);
+        shop.setTransactionListener(new TransactionListener() {
+            @Override
+            public LocalTransactionState executeLocalTransaction(Message message, Object outcome) {
+                return (LocalTransactionState) outcome;
+            }
+
+            @Override
+            public LocalTransactionState checkLocalTransaction(MessageExt message) {
+                return text(message).equals("asked") ? COMMIT_MESSAGE : UNKNOW;
+            }
+        });
+        shutdowns.add(started(shop)::shutdown);
+        return shop;
     }
 
     private static <T extends DefaultMQProducer> T started(T sender) throws MQClientException {

@@ -49,4 +49,14 @@ public record LogRecord(long timestampMs, byte @Nullable [] key, byte @Nullable 
         }
         return length;
     }
+
+    /** The value of the first header with this name; null if there is none. */
+    public byte @Nullable [] header(String name) {
+        for (RecordHeader header : headers) {
+            if (header.name().equals(name)) {
+                return header.value();
+            }
+        }
+        return null;
+    }
 }

@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -211,6 +212,35 @@ class DurableDestinationsIT {
         }
         channel.queueUnbind("witness", SUBJECTS, "valve.#");
         assertThat(drain("witness")).as("second copies").isEmpty();
+    }
+
+    @Test
+    void shouldRefuseADelayThatTheRelayWouldCut() throws Exception {
+        client.topics()
+                .create(
+                        "reminders",
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .subjects(List.of("reminder.>"))
+                                .build());
+        channel.exchangeDeclare("years", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
+        channel.exchangeBind("years", SUBJECTS, "reminder.#");
+        long limitMs = Duration.ofDays(365).toMillis();
+        LongFunction<ProducerRecord> delayed = ms -> new ProducerRecord(
+                        "reminders",
+                        null,
+                        null,
+                        new byte[1],
+                        List.of(new RecordHeader("x-delay", Long.toString(ms).getBytes(UTF_8))),
+                        0)
+                .withSubject("reminder.a");
+
+        try (Producer producer = client.newProducer()) {
+            assertThatThrownBy(producer.send(delayed.apply(limitMs + 1))::join)
+                    .hasMessageContaining("set x-delay to at most 365 days");
+            assertThat(producer.send(delayed.apply(limitMs)).join().offset()).isZero();
+        }
+        channel.exchangeDelete("years");
     }
 
     @Test

@@ -1,7 +1,10 @@
 package io.holdfast.consensus.dedup;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -27,6 +30,13 @@ public record MessageId(long high, long low) {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }
+    }
+
+    /** Of the record's id and its {@link HeaderNames#ID_VARIANT}. */
+    public static MessageId of(LogRecord record) {
+        byte[] id = record.header(HeaderNames.MESSAGE_ID);
+        byte[] variant = record.header(HeaderNames.ID_VARIANT);
+        return id == null ? NONE : of(variant == null ? id : Bytes.concat(id, new byte[1], variant));
     }
 
     public static MessageId read(ByteBuffer from) {

@@ -40,12 +40,23 @@ public final class Selector {
     public static Selector parse(String text) {
         boolean converts = text.startsWith(CONVERTS);
         SelectorText in = new SelectorText(converts ? text.substring(CONVERTS.length()) : text);
-        return new Selector(new SelectorParser(in, new SelectorValues(converts), false).whole());
+        return new Selector(
+                new SelectorParser(in, converts ? SelectorDialect.JMS_WITH_TEXTS : SelectorDialect.JMS).whole());
     }
 
-    /** As with {@link #CONVERTS}, and also with CONTAINS, STARTSWITH and ENDSWITH. Not for stored selectors, which older nodes must parse. */
-    public static Selector parseForTexts(String text) {
-        return new Selector(new SelectorParser(new SelectorText(text), new SelectorValues(true), true).whole());
+    /**
+     * All values are texts, which must spell the type of number that they are compared with. No name of a property has a special meaning.
+     * Adds CONTAINS, STARTSWITH and ENDSWITH. Not for stored selectors, which older nodes must parse.
+     */
+    public static Selector parseForRocketMq(String text) {
+        Term condition = new SelectorParser(new SelectorText(text), SelectorDialect.ROCKETMQ).whole();
+        return new Selector(fields -> {
+            try {
+                return condition.in(fields);
+            } catch (NumberFormatException e) { // neither NOT nor OR lets such a message pass
+                return false;
+            }
+        });
     }
 
     public boolean matches(Fields fields) {

@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  * and       = not { "AND" not }
  * not       = "NOT" not | sum [ comparator sum | "IS" [ "NOT" ] "NULL" | [ "NOT" ] test ]
  * test      = "BETWEEN" sum "AND" sum | "IN" "(" string { "," string } ")" | "LIKE" string [ "ESCAPE" string ]
- *           | ( "CONTAINS" | "STARTSWITH" | "ENDSWITH" ) string     (only with substring tests)
+ *           | ( "CONTAINS" | "STARTSWITH" | "ENDSWITH" ) string     (only for RocketMQ)
  * sum       = product { ( "+" | "-" ) product }
  * product   = value { ( "*" | "/" | "%" ) value }
  * value     = ( "+" | "-" ) value | "(" or ")" | literal | identifier
  * </pre>
  */
 final class SelectorParser {
+    private static final Set<String> JMS_KEYWORDS = Set.of("LIKE", "ESCAPE", "XPATH", "XQUERY");
+
     private enum Type {
         BOOLEAN,
         NUMBER,
@@ -36,13 +38,13 @@ final class SelectorParser {
 
     private final SelectorText in;
     private final SelectorValues values;
-    private final boolean hasSubstringTests;
+    private final boolean isOfRocketMq;
     private int depth;
 
-    SelectorParser(SelectorText in, SelectorValues values, boolean hasSubstringTests) {
-        this.hasSubstringTests = hasSubstringTests;
+    SelectorParser(SelectorText in, SelectorDialect dialect) {
         this.in = in;
-        this.values = values;
+        this.values = new SelectorValues(dialect);
+        this.isOfRocketMq = dialect == SelectorDialect.ROCKETMQ;
     }
 
     Term whole() {
@@ -121,7 +123,7 @@ final class SelectorParser {
         Term first = number(left);
         Term second = number(right);
         IntPredicate holds = order -> comparator.contains(order < 0 ? "<" : order > 0 ? ">" : "=");
-        return fields -> values.compare(first.in(fields), second.in(fields), holds);
+        return fields -> values.order(first.in(fields), second.in(fields), holds);
     }
 
     private @Nullable Term test(Typed left) {
@@ -142,7 +144,7 @@ final class SelectorParser {
         if (in.takeWord("LIKE")) {
             return negatedIf(isNegated, like(left.term));
         }
-        Term substring = hasSubstringTests ? substring(left.term, isNegated) : null;
+        Term substring = isOfRocketMq ? substring(left.term, isNegated) : null;
         if (substring != null) {
             return substring;
         }
@@ -218,6 +220,14 @@ final class SelectorParser {
         });
     }
 
+    private Term property() {
+        if (!isOfRocketMq) {
+            return SelectorNames.term(in.identifier(JMS_KEYWORDS));
+        }
+        String name = in.identifier(Set.of());
+        return fields -> fields.get(name);
+    }
+
     private Typed value() {
         String sign = in.takeAny("+", "-");
         if (sign != null) {
@@ -232,7 +242,7 @@ final class SelectorParser {
         }
         Object literal = in.literal();
         if (literal == null) {
-            return new Typed(Type.ANY, SelectorNames.term(in.identifier()));
+            return new Typed(Type.ANY, property());
         }
         return new Typed(
                 literal instanceof Boolean ? Type.BOOLEAN : literal instanceof String ? Type.TEXT : Type.NUMBER,

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SelectorText {
     private static final Pattern INTEGER = Pattern.compile("(0[xX]\\p{XDigit}++|\\d++(?![.eEfFdD]))[lL]?");
     private static final Pattern DECIMAL = Pattern.compile("(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?[fFdD]?");
-    private static final Set<String> KEYWORDS =
-            Set.of("NOT", "AND", "OR", "BETWEEN", "LIKE", "ESCAPE", "IN", "IS", "NULL");
+    private static final Set<String> KEYWORDS = Set.of("NOT", "AND", "OR", "BETWEEN", "IN", "IS", "NULL");
 
     private final String text;
     private int at;
@@ -78,13 +77,19 @@ final class SelectorText {
         return text.substring(at, end);
     }
 
-    String identifier() {
+    /** @param reserved further words that are no names */
+    String identifier(Set<String> reserved) {
         if (take("\"")) {
             return untilQuote('"');
         }
         String word = word();
-        check(!word.isEmpty() && !KEYWORDS.contains(Ascii.toUpperCase(word)), "a name or a value");
-        check(!takeWord("XPATH") && !takeWord("XQUERY"), "a condition on headers: XPATH and XQUERY are not supported");
+        String upper = Ascii.toUpperCase(word);
+        check(!word.isEmpty() && !KEYWORDS.contains(upper), "a name or a value");
+        check(
+                !reserved.contains(upper),
+                upper.startsWith("X")
+                        ? "a condition on headers: XPATH and XQUERY are not supported"
+                        : "a name or a value");
         at += word.length();
         return word;
     }

@@ -5,17 +5,15 @@ import com.google.common.primitives.Longs;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compares and calculates the values of a {@link Selector}. Null is the value "unknown".
- *
- * @param converts see {@link Selector#CONVERTS}
- */
-record SelectorValues(boolean converts) {
+/** Compares and calculates the values of a {@link Selector}. Null is the value "unknown". */
+record SelectorValues(SelectorDialect dialect) {
     private static final int NUMBER_CHARACTERS_MAX = 64;
 
     @Nullable
     Boolean truth(@Nullable Object value) {
-        return value == null ? null : Boolean.TRUE.equals(like(value, true));
+        return value == null
+                ? null
+                : Boolean.TRUE.equals(dialect == SelectorDialect.ROCKETMQ ? value : like(value, true));
     }
 
     /** As in ActiveMQ, the result is unknown only if just the left side is. */
@@ -27,18 +25,38 @@ record SelectorValues(boolean converts) {
         return compare(left, right, order -> order == 0);
     }
 
-    /** False for values of different types. */
+    /** For the comparisons other than equality. RocketMQ reads two texts as numbers. */
     @Nullable
-    Boolean compare(@Nullable Object left, @Nullable Object right, IntPredicate holds) {
+    Boolean order(@Nullable Object left, @Nullable Object right, IntPredicate holds) {
+        return dialect == SelectorDialect.ROCKETMQ && left instanceof String && right instanceof String text
+                ? compare(left, Double.valueOf(text), holds)
+                : compare(left, right, holds);
+    }
+
+    /** False for values of different types. */
+    private @Nullable Boolean compare(@Nullable Object left, @Nullable Object right, IntPredicate holds) {
         if (left == null || right == null) {
             return null;
         }
-        Object one = like(left, right);
-        Object other = like(right, left);
+        Object one = comparable(left, right);
+        Object other = comparable(right, left);
         if (one instanceof Number a && other instanceof Number b) {
             return holds.test(order(a, b));
         }
         return one.getClass() == other.getClass() && holds.test(one.toString().compareTo(other.toString()));
+    }
+
+    /** @throws NumberFormatException for RocketMQ, unless a text spells the type of the number. A small integer has 32 bits there */
+    private Object comparable(Object value, Object example) {
+        if (dialect != SelectorDialect.ROCKETMQ
+                || !(value instanceof String text)
+                || !(example instanceof Number number)) {
+            return like(value, example);
+        }
+        if (number instanceof Double) {
+            return Double.valueOf(text);
+        }
+        return number.longValue() == number.intValue() ? Integer.parseInt(text) : Long.parseLong(text);
     }
 
     private static int order(Number left, Number right) {
@@ -74,7 +92,7 @@ record SelectorValues(boolean converts) {
 
     /** The value with the type of the example, if it is a text that may be converted. */
     private Object like(Object value, Object example) {
-        if (!converts || !(value instanceof String text) || example instanceof String) {
+        if (dialect == SelectorDialect.JMS || !(value instanceof String text) || example instanceof String) {
             return value;
         }
         if (example instanceof Boolean) {

@@ -174,7 +174,8 @@ final class BatchApplier {
         if (batch.hasKeysVersion() && batch.getKeysVersion() < keysVersion) {
             return refused(BatchResult.BATCH_RESULT_KEYS_MOVED, keysVersion);
         }
-        SchedulePosition earlier = schedule.earlierAttempt(batch.getScheduled(), nowMs);
+        SchedulePosition earlier =
+                batch.getScheduled().getIsNew() ? null : schedule.earlierAttempt(batch.getScheduled(), nowMs);
         if (earlier != null) {
             enterProducer(batch, 0, earlier.number(), earlier.dueMs(), nowMs);
             return duplicate(BatchResult.BATCH_RESULT_DUPLICATE_ID, earlier.number(), earlier.dueMs());

@@ -95,8 +95,7 @@ public record PartitionComponents(
             PreparedRecord prepared = PreparedRecord.of(batch);
             batch = prepared.committed();
             if (dedupWindowMs > 0) {
-                terms = terms.withIds(
-                        new BatchAppend.Ids(List.of(MessageId.of(prepared.messageIdBytes())), dedupWindowMs));
+                terms = terms.withIds(new BatchAppend.Ids(List.of(MessageId.of(prepared.record())), dedupWindowMs));
             }
         }
         BatchAppend append = new BatchAppend(batch, null, terms);

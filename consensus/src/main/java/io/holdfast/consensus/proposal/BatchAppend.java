@@ -66,6 +66,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private boolean skipsLive;
         private @Nullable Long indexedMs;
         private boolean isScheduledInPayload;
+        private boolean isNewPrepared;
         private @Nullable RelayTerms relay;
         private @Nullable CopiedSchedule copied;
 
@@ -89,6 +90,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.skipsLive = skipsLive;
             copy.indexedMs = indexedMs;
             copy.isScheduledInPayload = isScheduledInPayload;
+            copy.isNewPrepared = isNewPrepared;
             copy.relay = relay;
             copy.copied = copied;
             change.accept(copy);
@@ -121,6 +123,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         /** Whether a batch with a due time travels in the payload, because it is too large for a command. Needs feature level 3. */
         public Terms withScheduledInPayload(boolean isInPayload) {
             return with(copy -> copy.isScheduledInPayload = isInPayload);
+        }
+
+        /** Whether a prepared record is stored even if it looks like a repeat. Needs feature level 5. */
+        public Terms withNewPrepared(boolean isNew) {
+            return with(copy -> copy.isNewPrepared = isNew);
         }
 
         /** Schedules the record of a mirror's source at the position that it has there. Needs feature level 4. */
@@ -311,7 +318,8 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             header.setExpectedOffset(terms.expectedOffset);
         }
         if (terms.dueMs != null) {
-            ScheduledBatch.Builder scheduled = ScheduledBatch.newBuilder().setDueMs(terms.dueMs);
+            ScheduledBatch.Builder scheduled =
+                    ScheduledBatch.newBuilder().setDueMs(terms.dueMs).setIsNew(terms.isNewPrepared);
             if (terms.copied != null) {
                 scheduled.setCopied(terms.copied);
             }

@@ -43,7 +43,7 @@ public record PreparedRecord(LogRecord record) {
     }
 
     public String messageId() {
-        return new String(messageIdBytes(), UTF_8);
+        return new String(header(HeaderNames.MESSAGE_ID), UTF_8);
     }
 
     public long preparedMs() {
@@ -65,10 +65,6 @@ public record PreparedRecord(LogRecord record) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
         batch.add(without(HeaderNames.PREPARED_BY));
         return batch.build();
-    }
-
-    public byte[] messageIdBytes() {
-        return header(HeaderNames.MESSAGE_ID);
     }
 
     /** Equal for all attempts to prepare one message. Replicas store it, so a change needs a feature level. */

@@ -89,7 +89,7 @@ public final class ForwardedGroups {
             Set<String> topics,
             Supplier<List<GatewaySubscription>> present) {
         admit(context, "Heartbeat", group);
-        GroupNames.checkMember(group, member);
+        GroupNames.checkMember(group, GroupNames.shortMember(member));
         access.checkSubscription(context, group, List.copyOf(topics));
         access.checkAmong(context, "Heartbeat", present);
         if (!coordinated.members(protocol, group).isEmpty()) {
@@ -217,7 +217,7 @@ public final class ForwardedGroups {
     private CompletableFuture<UpdateInShardResponse> changeLocks(
             RequestContext context, String group, String member, ConsumerGroupLocks.Builder locks) {
         admit(context, "Heartbeat", group);
-        GroupNames.checkMember(group, member);
+        GroupNames.checkMember(group, GroupNames.shortMember(member));
         RequestContext awaited = context.withDeadline(context.left());
         return updates.send(UpdateInShardRequest.newBuilder().setName(group).setLocks(locks), awaited::deadlineNanos);
     }
@@ -227,7 +227,7 @@ public final class ForwardedGroups {
                 .map(one -> PartitionLock.newBuilder()
                         .setTopic(one.getTopic())
                         .setPartition(one.getPartition())
-                        .setHolder(member)
+                        .setHolder(GroupNames.shortMember(member))
                         .setDurationMs(Math.toIntExact(duration.toMillis()))
                         .build())
                 .toList();

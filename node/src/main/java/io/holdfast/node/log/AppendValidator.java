@@ -43,15 +43,18 @@ public final class AppendValidator {
 
     private final ClusterState state;
     private final Limits limits;
+    private final RelayedDelays delays;
     private final BatchCheck check;
     private final NodeMetrics metrics;
     private final BooleanSupplier diskFull;
     private final ClosingPartitions closing;
     private volatile boolean draining;
 
-    public AppendValidator(ClusterState state, Limits limits, NodeMetrics metrics, BooleanSupplier diskFull) {
+    public AppendValidator(
+            ClusterState state, Limits limits, RelayedDelays delays, NodeMetrics metrics, BooleanSupplier diskFull) {
         this.state = state;
         this.limits = limits;
+        this.delays = delays;
         this.check = new BatchCheck(limits);
         this.metrics = metrics;
         this.diskFull = diskFull;
@@ -262,7 +265,7 @@ public final class AppendValidator {
         try {
             PartitionReplica replica = leader(group, sender.isNode()); // checked first, because it costs less
             List<RecordBatch> parts = check.accept(image, group, sender, batch, scheduled);
-            SubjectRules.check(image, group, parts, check.storedBytesMax(image));
+            SubjectRules.check(image, group, parts, check.storedBytesMax(image), delays);
             Sequences.checkNumbers(image, sequence, batch.recordCount());
             checkSessionRoom(replica, parts, sequence);
             return parts;
@@ -285,7 +288,7 @@ public final class AppendValidator {
     /** Checks the size, the subject and the timestamp of a record before it joins a batch. The leader checks the batch again. */
     public void checkRecord(TopicRow topic, Principal sender, LogRecord record, long nowMs) {
         checkRecordSize(MetadataImage.group(topic, 0), sender, record.sizeInBytes());
-        SubjectRules.check(state.image(), topic, record, storedBytesMax());
+        SubjectRules.check(state.image(), topic, record, storedBytesMax(), delays);
         TimestampRules.check(topic.getConfig(), record, nowMs);
     }
 

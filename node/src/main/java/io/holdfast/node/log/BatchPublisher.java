@@ -23,7 +23,6 @@ import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
-import io.holdfast.record.RecordHeader;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.PublishResult;
@@ -234,7 +233,7 @@ final class BatchPublisher {
     private static boolean hasIds(List<RecordBatch> parts) {
         return parts.stream()
                 .anyMatch(part -> RecordConversion.decode(part).stream()
-                        .anyMatch(record -> header(record, HeaderNames.MESSAGE_ID) != null));
+                        .anyMatch(record -> record.header(HeaderNames.MESSAGE_ID) != null));
     }
 
     // ---- record by record
@@ -267,6 +266,7 @@ final class BatchPublisher {
             RecordBatch single = batch(records.get(i), place);
             Terms terms = ofRecord(i, place, common)
                     .withDueMs(dueMs.get(i))
+                    .withNewPrepared(PreparedRules.isNew(state.image(), records.get(i)))
                     .withScheduledInPayload(
                             single.sizeInBytes() > appends.limits().batchBytesMax()
                                     && state.image().supports(FeatureLevel.THIRD));
@@ -359,7 +359,7 @@ final class BatchPublisher {
     }
 
     private static long deliverAt(LogRecord record) {
-        byte[] value = header(record, HeaderNames.DELIVER_AT_MS);
+        byte[] value = record.header(HeaderNames.DELIVER_AT_MS);
         if (value != null && value.length <= TIME_DIGITS_MAX) {
             try {
                 return Long.parseLong(new String(value, StandardCharsets.US_ASCII));
@@ -373,16 +373,6 @@ final class BatchPublisher {
 
     /** The id of a prepared record counts at its commit. */
     private static MessageId id(LogRecord record) {
-        byte[] id = header(record, HeaderNames.MESSAGE_ID);
-        return id == null || PreparedRecord.isMarked(record) ? MessageId.NONE : MessageId.of(id);
-    }
-
-    private static byte @Nullable [] header(LogRecord record, String name) {
-        for (RecordHeader header : record.headers()) {
-            if (header.name().equals(name)) {
-                return header.value();
-            }
-        }
-        return null;
+        return PreparedRecord.isMarked(record) ? MessageId.NONE : MessageId.of(record);
     }
 }

@@ -49,6 +49,13 @@ public final class PreparedRules {
         }
     }
 
+    /** Whether the partition must not take the record for a repeat: see {@link HeaderNames#ID_VARIANT}. */
+    static boolean isNew(MetadataImage image, LogRecord record) {
+        return PreparedRecord.isMarked(record)
+                && record.header(HeaderNames.ID_VARIANT) != null
+                && image.supports(FeatureLevel.FIFTH);
+    }
+
     /** A record of a scheduled batch as the leader stores it. */
     static LogRecord accept(MetadataImage image, LogRecord record, BatchAppend.Terms terms) {
         if (!PreparedRecord.isMarked(record)) {

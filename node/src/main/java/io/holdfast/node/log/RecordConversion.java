@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import com.google.common.math.LongMath;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.subject.FoundRecord;
@@ -143,10 +144,14 @@ public final class RecordConversion {
 
     /** Returns the due time of a scheduled record. Refuses it if it is too far ahead. */
     static long checkDeliverAt(long dueMs, long nowMs) {
-        if (dueMs > nowMs + DELIVER_AHEAD_MS_MAX) {
+        checkDelay(LongMath.saturatedSubtract(dueMs, nowMs));
+        return dueMs;
+    }
+
+    public static void checkDelay(long delayMs) {
+        if (delayMs > DELIVER_AHEAD_MS_MAX) {
             throw Refusal.invalid("schedule a record for a time within a year");
         }
-        return dueMs;
     }
 
     private static String ttl(Record record) {

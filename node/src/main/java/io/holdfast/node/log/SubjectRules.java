@@ -34,7 +34,8 @@ final class SubjectRules {
      * @throws Refusal if the subject of a record is invalid, or is neither listed by the topic nor its name. Also if no queue
      *     could store the record
      */
-    static void check(MetadataImage image, GroupId group, List<RecordBatch> parts, int storedBytesMax) {
+    static void check(
+            MetadataImage image, GroupId group, List<RecordBatch> parts, int storedBytesMax, RelayedDelays delays) {
         TopicRow topic = image.topic(group.topicId());
         if (topic == null || !appliesTo(topic)) {
             return;
@@ -43,6 +44,7 @@ final class SubjectRules {
         for (RecordBatch part : parts) {
             part.forEachStored(0, (offsetDelta, record) -> {
                 checkRoomToGrow(image, record, storedBytesMax);
+                delays.check(image, record);
                 Subject subject = subject(record);
                 if (subject != null && checked.add(subject)) {
                     checkListed(image, topic, subject);
@@ -52,11 +54,12 @@ final class SubjectRules {
     }
 
     /** The same for one record. */
-    static void check(MetadataImage image, TopicRow topic, LogRecord record, int storedBytesMax) {
+    static void check(MetadataImage image, TopicRow topic, LogRecord record, int storedBytesMax, RelayedDelays delays) {
         if (!appliesTo(topic)) {
             return;
         }
         checkRoomToGrow(image, record, storedBytesMax);
+        delays.check(image, record);
         Subject subject = subject(record);
         if (subject != null) {
             checkListed(image, topic, subject);

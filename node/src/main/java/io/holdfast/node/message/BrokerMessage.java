@@ -1,9 +1,13 @@
 package io.holdfast.node.message;
 
 import com.google.common.base.Strings;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.holdfast.v1.TypedValue;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,10 @@ public record BrokerMessage(
 
     /** A header with milliseconds: each queue gets the message that much later, and without this header. */
     public static final String DELAY = "holdfast-delay-ms";
+    /** The same, but it counts only in a delayed exchange. */
+    public static final String EXCHANGE_DELAY = "x-delay";
+    /** For a stored record on its way to bound queues. A day less than the limit of a scheduled record allows for the clocks of the nodes. */
+    public static final Duration RELAYED_DELAY_MAX = Duration.ofDays(365);
 
     public BrokerMessage withAddress(String newExchange, String newRoutingKey) {
         return new BrokerMessage(newExchange, newRoutingKey, properties, headers, body);
@@ -40,5 +48,35 @@ public record BrokerMessage(
         return headers.containsKey(JmsFields.BODY) && !headers.containsKey(JmsFields.OF_STOMP)
                 ? Strings.emptyToNull(properties.text(MessageProperty.MESSAGE_ID))
                 : null;
+    }
+
+    /** The name of the header from which {@link #delayMs} comes. */
+    public String delayHeader() {
+        return headers.containsKey(DELAY) ? DELAY : EXCHANGE_DELAY;
+    }
+
+    /** As in RabbitMQ, a header that is no positive number delays nothing. */
+    public long delayMs() {
+        TypedValue delay = headers.get(delayHeader());
+        if (delay == null) {
+            return 0;
+        }
+        return switch (delay.getKindCase()) {
+            case FLOAT32 -> (long) delay.getFloat32();
+            case FLOAT64 -> (long) delay.getFloat64();
+            case TEXT ->
+                Objects.requireNonNullElse(Longs.tryParse(delay.getText().toStringUtf8()), 0L);
+            default -> Objects.requireNonNullElse(TypedValues.integer(delay), 0L);
+        };
+    }
+
+    /** For the relay, which cannot refuse a record. The record can be older than the exchange that delays it, or be a dead letter. */
+    public BrokerMessage withRelayableDelay() {
+        if (delayMs() <= RELAYED_DELAY_MAX.toMillis()) {
+            return this;
+        }
+        Map<String, TypedValue> changed = new LinkedHashMap<>(headers);
+        changed.put(delayHeader(), TypedValues.of(RELAYED_DELAY_MAX.toMillis()));
+        return withHeaders(changed);
     }
 }

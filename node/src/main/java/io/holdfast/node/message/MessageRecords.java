@@ -45,6 +45,7 @@ public final class MessageRecords {
             HeaderNames.PREPARED_AT_MS,
             HeaderNames.PRIORITY,
             HeaderNames.MESSAGE_ID,
+            HeaderNames.ID_VARIANT,
             HeaderNames.SUBJECT,
             HeaderNames.REPLY_TO);
 

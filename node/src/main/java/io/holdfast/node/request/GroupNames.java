@@ -1,5 +1,6 @@
 package io.holdfast.node.request;
 
+import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import java.nio.charset.StandardCharsets;
 
@@ -27,6 +28,16 @@ public final class GroupNames {
         if (member.isEmpty() || member.length() > MEMBER_CHARACTERS_MAX) {
             throw Refusal.invalid("use a random member id of 1 to " + MEMBER_CHARACTERS_MAX + " characters");
         }
+    }
+
+    /** An id within the limit, for a client that builds its own from addresses. A longer one ends with a digest. */
+    public static String shortMember(String member) {
+        if (member.length() <= MEMBER_CHARACTERS_MAX) {
+            return member;
+        }
+        String digest =
+                Hashing.sha256().hashString(member, StandardCharsets.UTF_8).toString();
+        return member.substring(0, MEMBER_CHARACTERS_MAX - digest.length()) + digest;
     }
 
     public static void checkPlace(String instance, String rack) {

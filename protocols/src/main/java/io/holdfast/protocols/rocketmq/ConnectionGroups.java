@@ -2,6 +2,7 @@ package io.holdfast.protocols.rocketmq;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.PullMembers;
@@ -28,6 +29,7 @@ final class ConnectionGroups {
     private final ClientSocket socket;
     private final PullMembers members;
     private final GatewayMetrics metrics;
+    private final AwaitedTopics awaited;
 
     /** By the client's names, like the subscriptions. */
     private final Map<String, Joined> joined = new HashMap<>();
@@ -39,11 +41,12 @@ final class ConnectionGroups {
 
     private record Joined(Map<String, Subscription> subscriptions, long heapBytes) {}
 
-    ConnectionGroups(RocketMqSession session, PullMembers members, GatewayMetrics metrics) {
+    ConnectionGroups(RocketMqSession session, PullMembers members, Catalog catalog, GatewayMetrics metrics) {
         this.session = session;
         this.socket = session.connection().socket();
         this.members = members;
         this.metrics = metrics;
+        this.awaited = new AwaitedTopics(session, catalog, this::rebalance);
     }
 
     /** A group that is refused does not keep the client out of its others. */
@@ -112,12 +115,13 @@ final class ConnectionGroups {
         if (joined.put(group, new Joined(subscriptions, bytes)) == null) {
             metrics.consumers().inc();
         }
-        members.join(
-                session.connection(),
-                storedGroup,
-                member.build(),
-                ordinary,
-                () -> session.tell(MEMBERS_CHANGED, Map.of("consumerGroup", group)));
+        members.join(session.connection(), storedGroup, member.build(), ordinary, () -> rebalance(group));
+        awaited.subscribed(group, ordinary);
+    }
+
+    /** Any thread. */
+    private void rebalance(String group) {
+        session.tell(MEMBERS_CHANGED, Map.of("consumerGroup", group));
     }
 
     CompletableFuture<?> leave(String group) {
@@ -125,6 +129,7 @@ final class ConnectionGroups {
         if (left == null) {
             return CompletableFuture.completedFuture(null);
         }
+        awaited.subscribed(group, Set.of());
         socket.releaseMemory(left.heapBytes);
         metrics.consumers().dec();
         return members.leave(socket, RocketMqNames.group(group));

@@ -140,6 +140,9 @@ final class HalfMessages {
     }
 
     private void ask(String topic, ScheduledRecord prepared) {
+        if (prepared.getRecord().getValue().size() > Pull.BODY_BYTES_MAX) {
+            return; // another protocol has prepared it, and its question would end this connection
+        }
         RocketMqMessage message = RocketMqMessage.of(prepared.getRecord());
         long preparedMs = Headers.millis(prepared.getPrepareTime());
         long ageSeconds = TimeUnit.MILLISECONDS.toSeconds(WallClock.millis() - preparedMs);

@@ -3,6 +3,7 @@ package io.holdfast.protocols.rocketmq;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.gateway.PullMembers;
@@ -19,10 +20,12 @@ final class Heartbeats {
     private static final int CHECK_FILTER = 46;
 
     private final PullMembers members;
+    private final Catalog catalog;
     private final GatewayMetrics metrics;
     private final Map<RocketMqSession, ConnectionGroups> connections = new ConcurrentHashMap<>();
 
-    Heartbeats(PullMembers members, GatewayMetrics metrics) {
+    Heartbeats(PullMembers members, Catalog catalog, GatewayMetrics metrics) {
+        this.catalog = catalog;
         this.members = members;
         this.metrics = metrics;
     }
@@ -42,7 +45,7 @@ final class Heartbeats {
         if (known != null) {
             return known;
         }
-        ConnectionGroups groups = new ConnectionGroups(session, members, metrics);
+        ConnectionGroups groups = new ConnectionGroups(session, members, catalog, metrics);
         connections.put(session, groups);
         CommandConnection connection = session.connection();
         connection.every(RocketMqSession.IDLE_MAX.dividedBy(12), groups::leaveIfSilent);

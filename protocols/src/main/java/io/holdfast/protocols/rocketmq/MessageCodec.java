@@ -20,6 +20,8 @@ final class MessageCodec {
 
     static final int PROPERTIES_BYTES_MAX = Short.MAX_VALUE;
 
+    private static final String OMITTED = "HOLDFAST_OMITTED_PROPERTIES";
+    private static final int OMITTED_BYTES = 40;
     private static final int MAGIC = 0xDAA320A7;
 
     /** The size of the topic has two bytes. Only clients from version 5 on read this form. */
@@ -87,21 +89,30 @@ final class MessageCodec {
         return properties;
     }
 
-    /** Leaves out the headers of other protocols that contain a separator, and the largest ones until the others fit. */
+    /** Leaves out the headers of other protocols that contain a separator, and the largest ones until the others fit. A property then counts them. */
     static byte[] encode(Map<String, String> properties) {
         List<byte[]> pairs = new ArrayList<>();
         properties.forEach((name, value) -> {
             if (name.indexOf(AFTER_NAME) < 0 && name.indexOf(AFTER_VALUE) < 0 && value.indexOf(AFTER_VALUE) < 0) {
-                pairs.add((name + AFTER_NAME + value + AFTER_VALUE).getBytes(UTF_8));
+                pairs.add(pair(name, value));
             }
         });
         pairs.sort(Comparator.comparingInt(pair -> pair.length));
         ByteArrayOutputStream all = new ByteArrayOutputStream(128);
+        int omitted = properties.size();
         for (byte[] pair : pairs) {
-            if (all.size() + pair.length <= PROPERTIES_BYTES_MAX) {
+            if (all.size() + pair.length <= PROPERTIES_BYTES_MAX - OMITTED_BYTES) {
                 all.writeBytes(pair);
+                omitted--;
             }
         }
+        if (omitted > 0) {
+            all.writeBytes(pair(OMITTED, Integer.toString(omitted)));
+        }
         return all.toByteArray();
+    }
+
+    private static byte[] pair(String name, String value) {
+        return (name + AFTER_NAME + value + AFTER_VALUE).getBytes(UTF_8);
     }
 }

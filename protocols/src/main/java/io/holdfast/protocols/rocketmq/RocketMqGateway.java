@@ -46,7 +46,7 @@ public final class RocketMqGateway implements CommandGateway {
     }
 
     private void serveConsumers(GatewayContext gateway, PullGroups groups, Retries retries) {
-        Heartbeats heartbeats = new Heartbeats(groups.members(), metrics);
+        Heartbeats heartbeats = new Heartbeats(groups.members(), gateway.catalog(), metrics);
         QueueOffsets offsets = new QueueOffsets(gateway.catalog(), groups);
         heartbeats.addTo(requests);
         offsets.addTo(requests);

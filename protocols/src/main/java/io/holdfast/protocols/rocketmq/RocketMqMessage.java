@@ -44,6 +44,7 @@ record RocketMqMessage(int flag, long bornMs, int reconsumeTimes, Map<String, St
         Map<String, String> properties = new LinkedHashMap<>();
         int flag = 0;
         int reconsumeTimes = 0;
+        String dueMs = null;
         for (Header header : record.getHeadersList()) {
             String name = header.getName();
             String value = RecordAttributes.text(header.getValue());
@@ -51,9 +52,13 @@ record RocketMqMessage(int flag, long bornMs, int reconsumeTimes, Map<String, St
                 case FLAG -> flag = Objects.requireNonNullElse(Ints.tryParse(value), 0);
                 case RECONSUME_TIMES -> reconsumeTimes = Objects.requireNonNullElse(Ints.tryParse(value), 0);
                 case HeaderNames.MESSAGE_ID -> properties.put(ID, value);
-                case HeaderNames.DELIVER_AT_MS, HeaderNames.PREPARED_BY, HeaderNames.PREPARED_AT_MS -> {}
+                case HeaderNames.DELIVER_AT_MS -> dueMs = value;
+                case HeaderNames.PREPARED_BY, HeaderNames.PREPARED_AT_MS, HeaderNames.ID_VARIANT -> {}
                 default -> properties.put(RecordAttributes.name(header), value);
             }
+        }
+        if (dueMs != null) {
+            DueTimes.markTimerEnded(properties, dueMs);
         }
         if (!record.getMessageId().isEmpty()) {
             properties.put(ID, record.getMessageId());
@@ -64,6 +69,11 @@ record RocketMqMessage(int flag, long bornMs, int reconsumeTimes, Map<String, St
         properties.put(CLUSTER, RocketMqNames.CLUSTER); // a client needs it to reply
         return new RocketMqMessage(
                 flag, Headers.millis(record.getEventTime()), reconsumeTimes, properties, record.getValue());
+    }
+
+    /** Whether a consumer sends on what it has received. */
+    boolean wasConsumed() {
+        return properties.containsKey(CLUSTER);
     }
 
     /** Without a due time: see {@link DueTimes}. */

@@ -14,6 +14,9 @@ record RocketMqTopics(GatewayContext gateway) {
     /** A producer takes its route for a topic that has none. */
     static final String TEMPLATE = "TBW102";
 
+    /** The most that a send can ask for. */
+    static final int TEMPLATE_QUEUES = 8;
+
     static final int QUEUES = 4;
 
     private static final long RETAIN_HOURS = 72;

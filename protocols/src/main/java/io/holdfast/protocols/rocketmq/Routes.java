@@ -38,7 +38,7 @@ record Routes(GatewayContext gateway, RocketMqTopics topics) {
         requests.add(CLUSTER, (session, request) -> cluster(session).now());
     }
 
-    /** A lookup creates its topic. Otherwise a consumer that starts first would wait for its next lookup. */
+    /** A lookup creates no topic, because only the first send says how many queues it needs. */
     private CompletableFuture<Response> route(RocketMqSession session, RocketMqFrame request) {
         String name = request.text("topic");
         TopicView known = gateway.catalog().find(session.context(), RocketMqNames.topic(name));
@@ -48,12 +48,16 @@ record Routes(GatewayContext gateway, RocketMqTopics topics) {
                     Response.SYSTEM_ERROR, "use another name server: this node cannot reach a majority");
         }
         if (RocketMqTopics.isReserved(name) || RocketMqNames.isOfGroup(name)) {
-            return route(session, 1).now();
+            return route(session, name.equals(RocketMqTopics.TEMPLATE) ? RocketMqTopics.TEMPLATE_QUEUES : 1)
+                    .now();
         }
-        return known != null
-                ? route(session, known.partitionCount()).now()
-                : topics.ensure(session.context(), name, RocketMqTopics.QUEUES)
-                        .thenApply(topic -> route(session, topic.partitionCount()));
+        if (known != null) {
+            return route(session, known.partitionCount()).now();
+        }
+        CompletableFuture<TopicView> found = gateway.config().legacy().rocketMqLookupsCreate()
+                ? topics.ensure(session.context(), name, RocketMqTopics.QUEUES)
+                : topics.get(session.context(), name);
+        return found.thenApply(topic -> route(session, topic.partitionCount()));
     }
 
     private Response route(RocketMqSession session, int queues) {

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rocketmq;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.record.CompressedBodies;
@@ -42,6 +43,11 @@ record SendRequest(RocketMqFrame frame) {
     /** Negative: any queue. */
     int queue() {
         return frame.integer(field("queueId", "e"));
+    }
+
+    int queuesOfNewTopic() {
+        int wanted = frame.integer(field("defaultTopicQueueNums", "d"), RocketMqTopics.QUEUES);
+        return Ints.constrainToRange(wanted, 1, RocketMqTopics.TEMPLATE_QUEUES);
     }
 
     int maxReconsumeTimes(int otherwise) {

@@ -40,7 +40,7 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
         CompletableFuture<Void> pause = publisher.pause();
         CompletableFuture<TopicView> topic;
         if (known == null || request.queue() >= known.partitionCount()) {
-            topic = topics.ensure(session.context(), request.topic(), RocketMqTopics.QUEUES);
+            topic = topics.ensure(session.context(), request.topic(), request.queuesOfNewTopic());
         } else if (pause != null
                 || request.isCompressed()
                 || request.frame().body().size() > QUICK_BYTES_MAX) {
@@ -70,7 +70,7 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
 
     private CompletableFuture<Response> store(RocketMqSession session, SendRequest request, TopicView topic) {
         List<Record> records = request.messages().stream()
-                .map(message -> toRecord(session, request, message))
+                .map(message -> toRecord(session, request, message, topic))
                 .toList();
         Record first = records.get(0);
         boolean isHalf = !first.getPreparedBy().isEmpty();
@@ -94,12 +94,12 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
                 results -> isHalf ? session.halfMessages().receipt(results.get(0), id) : receipt(session, results, id));
     }
 
-    private static Record toRecord(RocketMqSession session, SendRequest request, RocketMqMessage message) {
+    private static Record toRecord(
+            RocketMqSession session, SendRequest request, RocketMqMessage message, TopicView topic) {
         if (message.properties().containsKey("TIMER_DEL_UNIQKEY")) {
             throw RocketMqError.unsupported("the recall of messages");
         }
-        // A message that names the cluster was consumed before, so its request is that of another client.
-        if (!message.properties().containsKey(RocketMqMessage.CLUSTER)) {
+        if (!message.wasConsumed()) { // otherwise its request is that of another client
             message.properties()
                     .computeIfPresent(ReplyRouter.CLIENT, (name, clientId) -> session.expectReplies(clientId));
         }
@@ -116,6 +116,7 @@ record Sends(GatewayContext gateway, RocketMqTopics topics, Retries retries, Gat
         } else if (dueMs > nowMs) {
             record.setDeliverAt(Headers.timestamp(dueMs));
         }
+        ReusedIds.distinguish(message, record, topic.config());
         Record built = record.build();
         if (request.isBatch() && RecordConversion.isScheduled(built)) {
             throw RocketMqError.illegalMessage("send delayed messages and half messages one by one, not in a batch");

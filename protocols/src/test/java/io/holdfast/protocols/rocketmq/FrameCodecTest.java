@@ -140,7 +140,9 @@ class FrameCodecTest {
     void shouldLeaveOutHeadersThatAClientWouldMisread() {
         Map<String, String> headers = Map.of("large", "x".repeat(40_000), "two", "a\2TAGS\1b", "small", "1");
 
-        assertThat(MessageCodec.encode(headers)).asString(UTF_8).isEqualTo("small\0011\2");
+        assertThat(MessageCodec.encode(headers))
+                .asString(UTF_8)
+                .isEqualTo("small\0011\2HOLDFAST_OMITTED_PROPERTIES\0012\2");
     }
 
     @Test

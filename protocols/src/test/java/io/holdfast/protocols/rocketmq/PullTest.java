@@ -7,8 +7,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.OversizedRecords;
+import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.request.Headers;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadResponse;
+import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +109,65 @@ class PullTest {
                                 MessageFilter.parse("SQL92", sql).condition().test(Map.of("a", "ab%c")))
                         .as(sql)
                         .isEqualTo(matches));
+    }
+
+    @Test
+    void shouldCompareAsRocketMqDoes() {
+        Map<String, String> properties = Map.of(
+                "price",
+                "10.50",
+                "n",
+                "9",
+                "big",
+                "3000000000",
+                "like",
+                "x",
+                "escape",
+                "y",
+                "JMSType",
+                "z",
+                "on",
+                "true");
+
+        assertThat(List.of(
+                        "price > 3.0",
+                        "price > n",
+                        "n > 3.5",
+                        "big > 2147483648",
+                        "n = 9 OR price > 3",
+                        "like = 'x' AND escape IN ('y')",
+                        "JMSType = 'z' AND JMSPriority IS NULL",
+                        "on = TRUE",
+                        "like LIKE '_'"))
+                .allMatch(sql -> MessageFilter.parse("SQL92", sql).condition().test(properties));
+        assertThat(List.of(
+                        "price > 3",
+                        "NOT (price > 3)",
+                        "price > 3 OR n = 9",
+                        "big > 3",
+                        "like <> 3",
+                        "like < escape",
+                        "on"))
+                .noneMatch(sql -> MessageFilter.parse("SQL92", sql).condition().test(properties));
+    }
+
+    @Test
+    void shouldNotWaitTwiceForATimer() {
+        for (Map<String, String> sent : List.of(
+                Map.of("TIMER_DELAY_SEC", "9"),
+                Map.of("TIMER_DELAY_MS", "9000"),
+                Map.of("TIMER_DELAY_SEC", "60", "DELAY", "1"))) {
+            RocketMqMessage message = new RocketMqMessage(0, 0, 0, sent, ByteString.EMPTY);
+            long dueMs = DueTimes.of(message, 0);
+            Record waited =
+                    message.toRecord().setDeliverAt(Headers.timestamp(dueMs)).build();
+
+            RocketMqMessage received = RocketMqMessage.of(RecordConversion.toApi(RecordConversion.toLog(waited, 0)));
+            received.properties().remove(DueTimes.LEVEL);
+
+            assertThat(dueMs).isPositive();
+            assertThat(DueTimes.of(received, dueMs)).as("%s", sent).isEqualTo(dueMs);
+        }
     }
 
     @Test

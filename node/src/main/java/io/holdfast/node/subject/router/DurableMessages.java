@@ -5,6 +5,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.stream.StreamRefusals;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.RelayedDelays;
 import io.holdfast.node.log.producer.PublisherOrder;
 import io.holdfast.node.log.producer.SessionWrites;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -30,6 +31,7 @@ public final class DurableMessages {
     private final SessionWrites writes;
     private final SessionStores stores;
     private final PublisherBackpressure pauses;
+    private final RelayedDelays delays;
 
     DurableMessages(
             Router router,
@@ -44,6 +46,7 @@ public final class DurableMessages {
         this.writes = writes;
         this.stores = stores;
         this.pauses = pauses;
+        this.delays = new RelayedDelays(router.node.config().legacy().cutsDelays());
     }
 
     /** Throws a refusal if the user may not publish to the subject. */
@@ -52,12 +55,13 @@ public final class DurableMessages {
     }
 
     /**
-     * Returns the size of a record. Throws a refusal if the user may not publish it, or it is too large.
+     * Returns the size of a record. Throws a refusal if the user may not publish it, or its size or delay is above the limit.
      *
      * @param stored with the headers of its subjects
      */
     public int check(Subject subject, LogRecord stored) {
         Destination destination = destinations.of(subject);
+        delays.check(destinations.image(), stored);
         TopicRow fallback = destination.home() == null
                 ? FallbackTopic.of(router.node.state().image())
                 : null;

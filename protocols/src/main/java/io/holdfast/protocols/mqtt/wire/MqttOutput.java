@@ -14,10 +14,14 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sends the deliveries of a session to its MQTT client. Any thread. */
 final class MqttOutput implements SessionListener {
+    private static final Logger LOG = LoggerFactory.getLogger(MqttOutput.class);
     private static final byte[] EMPTY = {};
 
     private final CommandConnection connection;
@@ -26,6 +30,7 @@ final class MqttOutput implements SessionListener {
     private final GatewayMetrics metrics;
     private final SysValues sys;
     private final BiConsumer<DisconnectReason, String> onEnd;
+    private final AtomicBoolean hasDiscarded = new AtomicBoolean();
 
     /** @param onEnd runs on the event loop */
     MqttOutput(
@@ -50,7 +55,7 @@ final class MqttOutput implements SessionListener {
     public boolean deliverLive(ClientDelivery delivery) {
         byte[] packet = PublishPackets.of(delivery, replies.isV5());
         byte[] payload = PublishPackets.sharedPayload(delivery);
-        if (packet.length + payload.length > replies.packetBytesMax()) {
+        if (!fits(packet.length + payload.length)) {
             return false;
         }
         if (payload.length == 0 ? output.message(EMPTY, EMPTY, packet) : output.message(packet, EMPTY, payload)) {
@@ -60,11 +65,24 @@ final class MqttOutput implements SessionListener {
         return !output.hasEnded();
     }
 
+    /** MQTT demands that a larger message is discarded for this client, and gives no way to tell it. */
+    private boolean fits(int packetBytes) {
+        boolean fits = packetBytes <= replies.packetBytesMax();
+        if (!fits && !hasDiscarded.getAndSet(true)) {
+            LOG.warn(
+                    "raise the Maximum Packet Size of the MQTT client at {}: it misses a message of {} bytes, and each further one above {}",
+                    connection.socket().address(),
+                    packetBytes,
+                    replies.packetBytesMax());
+        }
+        return fits;
+    }
+
     @Override
     public boolean deliver(ClientDelivery delivery) {
         byte[] packet = PublishPackets.of(delivery, replies.isV5());
         byte[] payload = PublishPackets.sharedPayload(delivery);
-        if (packet.length + payload.length > replies.packetBytesMax()) {
+        if (!fits(packet.length + payload.length)) {
             return false;
         }
         if (payload.length == 0) {

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
-import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.TopicRow;
@@ -27,7 +26,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes an AMQP or STOMP message, and makes the copies for its queues. It checks no permissions. Any thread. */
 final class CopyRouter {
-    private static final String DELAY = "x-delay";
-    private static final Duration DELAY_MAX = Duration.ofDays(366);
 
     private final ClusterState state;
     private final RoutingTable routes;
@@ -60,17 +56,17 @@ final class CopyRouter {
     }
 
     MessageRoute route(String namespace, String exchange, List<String> keys, BrokerMessage message) {
-        return withOwnDelay(message, routes.of(namespace, exchange, keys, message, delayMs(message.headers()) > 0));
+        return withOwnDelay(message, routes.of(namespace, exchange, keys, message, message.delayMs() > 0));
     }
 
     /** See {@link RoutingTable#withoutSubscribers}. */
     MessageRoute routeWithoutSubscribers(String namespace, String exchange, List<String> keys, BrokerMessage message) {
         return withOwnDelay(
-                message, routes.withoutSubscribers(namespace, exchange, keys, message, delayMs(message.headers()) > 0));
+                message, routes.withoutSubscribers(namespace, exchange, keys, message, message.delayMs() > 0));
     }
 
     private static MessageRoute withOwnDelay(BrokerMessage message, MessageRoute route) {
-        return !message.headers().containsKey(BrokerMessage.DELAY) || delayMs(message.headers()) <= 0
+        return !message.headers().containsKey(BrokerMessage.DELAY) || message.delayMs() <= 0
                 ? route
                 : new MessageRoute(
                         List.of(),
@@ -93,21 +89,6 @@ final class CopyRouter {
             }
         }
         return true;
-    }
-
-    /** As in RabbitMQ, a header that is no positive number delays nothing. */
-    private static long delayMs(Map<String, TypedValue> headers) {
-        TypedValue delay = headers.get(headers.containsKey(BrokerMessage.DELAY) ? BrokerMessage.DELAY : DELAY);
-        if (delay == null) {
-            return 0;
-        }
-        return switch (delay.getKindCase()) {
-            case FLOAT32 -> (long) delay.getFloat32();
-            case FLOAT64 -> (long) delay.getFloat64();
-            case TEXT ->
-                Objects.requireNonNullElse(Longs.tryParse(delay.getText().toStringUtf8()), 0L);
-            default -> Objects.requireNonNullElse(TypedValues.integer(delay), 0L);
-        };
     }
 
     /** @throws Refusal if the message is invalid */
@@ -149,26 +130,13 @@ final class CopyRouter {
 
     /** @throws Refusal if the delay is too long */
     static Delayed delayed(BrokerMessage message, long nowMs) {
-        long delayMs = delayMs(message.headers());
-        if (delayMs > DELAY_MAX.toMillis()) {
-            throw Refusal.invalid("set " + DELAY + " to at most " + DELAY_MAX.toDays() + " days, in milliseconds");
-        }
+        long delayMs = message.delayMs();
+        RecordConversion.checkDelay(delayMs);
         BrokerMessage late = afterDelay(message, delayMs);
         Record scheduled = RecordConversion.toApi(MessageRecords.toRecord(late, nowMs)).toBuilder()
                 .setDeliverAt(Headers.timestamp(nowMs + delayMs))
                 .build();
         return new Delayed(late, scheduled, Duration.ofMillis(delayMs));
-    }
-
-    /** For a message that can no longer be refused. A day less than the limit allows for the clocks of the nodes. */
-    static BrokerMessage withValidDelay(BrokerMessage message) {
-        long longestMs = DELAY_MAX.minusDays(1).toMillis();
-        if (delayMs(message.headers()) <= longestMs) {
-            return message;
-        }
-        Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
-        headers.put(headers.containsKey(BrokerMessage.DELAY) ? BrokerMessage.DELAY : DELAY, TypedValues.of(longestMs));
-        return message.withHeaders(headers);
     }
 
     /** The delay becomes negative, so that the message does not wait again when it is passed on. */
@@ -177,9 +145,10 @@ final class CopyRouter {
         if (headers.remove(BrokerMessage.DELAY) != null) {
             return message.withHeaders(headers);
         }
-        boolean wasNarrow = headers.getOrDefault(DELAY, TypedValues.NULL).hasInt32();
+        boolean wasNarrow = headers.getOrDefault(BrokerMessage.EXCHANGE_DELAY, TypedValues.NULL)
+                .hasInt32();
         headers.put(
-                DELAY,
+                BrokerMessage.EXCHANGE_DELAY,
                 wasNarrow ? TypedValue.newBuilder().setInt32((int) -delayMs).build() : TypedValues.of(-delayMs));
         return message.withHeaders(headers);
     }

@@ -86,7 +86,7 @@ final class SubjectRoutes {
             message = message.withProperties(message.properties().with(MessageProperty.USER_ID, null));
         }
         if (live.origin() == LiveMessage.Origin.LOG && !match.route.delayed().isEmpty()) {
-            message = CopyRouter.withValidDelay(message);
+            message = message.withRelayableDelay();
         }
         List<MessageCopy> made = copies.make(message, match.route).copies();
         made.removeIf(copy -> copy instanceof MessageCopy.Logged logged
