@@ -35,8 +35,8 @@ public record Recoveries(List<ForgottenTransaction> forgotten) implements Metada
     public static final long SKIP_MIN = 1_000_000_000;
 
     /**
-     * The skip of a recovery whose survivor has every acknowledged entry. It leaves no gap, and changes no table. An earlier version takes it
-     * for a skip of one offset.
+     * The skip of a recovery whose survivor has every acknowledged entry. It leaves no gap, and changes no table. It needs feature level 5: an
+     * earlier version takes it for a skip of one offset.
      */
     public static final long LOSSLESS = 1;
 

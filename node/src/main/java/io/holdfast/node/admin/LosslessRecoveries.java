@@ -72,7 +72,7 @@ public final class LosslessRecoveries {
             }
         }
         stoppedBefore = stopped;
-        if (!due.isEmpty() && leadsMetadata.getAsBoolean() && image.supports(FeatureLevel.THIRD)) {
+        if (!due.isEmpty() && leadsMetadata.getAsBoolean() && image.supports(FeatureLevel.FIFTH)) {
             try {
                 begin(image, due);
             } catch (CompletionException e) {
