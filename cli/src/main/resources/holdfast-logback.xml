@@ -17,8 +17,6 @@
   <logger name="org.apache.ratis.server.impl.TransferLeadership" level="${holdfast.log.raft:-ERROR}"/>
   <logger name="io.grpc.netty" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
-  <!-- Warns in containers without a network card, and does well without. -->
-  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <!-- The clients of holdfast chaos report each attempt to reach a node that is down. -->
   <logger name="org.apache.activemq.transport.failover" level="OFF"/>
   <logger name="org.apache.qpid.jms" level="OFF"/>

@@ -89,6 +89,20 @@ class DevCommandIT {
         }
     }
 
+    /** The launcher gives short commands no log, so Netty writes to the terminal. */
+    @Test
+    void shouldNotWarnOfAMissingHardwareAddress(@TempDir Path folder) throws Exception {
+        assumeThat(Sandbox.command())
+                .as("needs network namespaces: run as root on Linux, or allow user namespaces")
+                .isNotEmpty();
+        try (DocumentedShell shell = new DocumentedShell(folder)) {
+            assertThat(shell.run("JAVA_TOOL_OPTIONS=-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider"
+                            + " unshare -rn ./holdfast topic list || true"))
+                    .contains("holdfast topic list: ")
+                    .doesNotContain("hardware address");
+        }
+    }
+
     @Test
     void shouldTakeCompressedRecordsWithDockersSharedMemoryAndANoexecTemporaryFolder(@TempDir Path folder)
             throws Exception {

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import io.holdfast.node.NettyMachineId;
 import io.holdfast.cli.backup.BackupCommand;
 import io.holdfast.cli.bench.BenchCommand;
 import io.holdfast.cli.consumer.ConsumerGroupCommand;
@@ -111,6 +112,7 @@ public final class Main extends CommandGroup {
         // Libraries also format numbers in names and settings. These must not depend on the user's locale.
         Locale.setDefault(Locale.ROOT);
         GRPC.setLevel(Level.SEVERE);
+        NettyMachineId.setUnlessGiven();
         Output.useDescriptor();
         System.exit(execute(args));
     }

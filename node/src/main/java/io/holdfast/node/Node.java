@@ -62,6 +62,7 @@ public final class Node implements Closeable {
     public static Node start(NodeConfig config, String version, Consumer<String> onFatal)
             throws IOException, InterruptedException {
         NodeGroups.checkRatis();
+        NettyMachineId.setUnlessGiven();
         Node node = new Node(config, onFatal);
         boolean started = false;
         try {
