@@ -8,6 +8,8 @@ const HEX_BYTES_MAX = 4096;
 const TEXT_MAX = 100_000;
 const BRIEF_MAX = 300;
 const DECODED_TOGETHER = 250;
+/** With this header, the first bytes are no id of a schema. */
+const PULSAR_SCHEMA_VERSION = 'holdfast-pulsar-schema-version';
 
 /** Of each record, so that it is decoded only once. */
 const decodings = { key: new WeakMap(), value: new WeakMap() };
@@ -28,7 +30,7 @@ function contents(owner, field) {
  */
 function decodingOf(record, field) {
   const beginsWithZero = record[field]?.startsWith('\0') || record[`${field}Base64`]?.startsWith('A');
-  if (beginsWithZero && !decodings[field].has(record)) {
+  if (beginsWithZero && !decodings[field].has(record) && !record.headers?.some(({ name }) => name === PULSAR_SCHEMA_VERSION)) {
     decodings[field].set(record, decode(contents(record, field)));
   }
   return decodings[field].get(record);

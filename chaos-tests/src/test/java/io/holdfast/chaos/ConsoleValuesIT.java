@@ -9,9 +9,11 @@ import io.holdfast.client.SchemaFormat;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.node.schema.format.ParsedSchema;
-import io.holdfast.node.schema.format.SchemaFraming;
 import io.holdfast.node.schema.format.avro.AvroSchema;
 import io.holdfast.record.DeclaredNames;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.RecordHeader;
+import io.holdfast.record.SchemaFraming;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -113,6 +115,12 @@ class ConsoleValuesIT extends HealthyCluster {
         try (Producer producer = client.newProducer()) {
             byte[] overHalfAnAnswer =
                     schema.encode("{\"serial\":740993,\"note\":\"" + "\\u0001".repeat(90_000) + "\"}", "");
+            client.topics().create("of-pulsar", 1, 1);
+            List<RecordHeader> ofPulsar =
+                    List.of(new RecordHeader(HeaderNames.PULSAR_SCHEMA_VERSION, new byte[] {'0'}));
+            byte[] looksTyped = SchemaFraming.frame(id, schema.encode(json, ""));
+            producer.send(new ProducerRecord("of-pulsar", null, null, looksTyped, ofPulsar, System.currentTimeMillis()))
+                    .join();
             byte[] validAsText = schema.encode("{\"serial\":1,\"note\":\"a\"}", "");
             for (byte[] payload : List.of(
                     schema.encode(json, ""), validAsText, new byte[] {-1}, overHalfAnAnswer, overHalfAnAnswer)) {
@@ -128,6 +136,11 @@ class ConsoleValuesIT extends HealthyCluster {
             browser.see("6 bytes");
             browser.type("find", "740993");
             browser.see("3 matches in 5 records");
+
+            browser.go("topics/of-pulsar/records");
+            browser.see(" bytes");
+            browser.type("find", "740993");
+            browser.see("0 matches in 1 record");
 
             browser.go("record/items/0/2");
             browser.see("are not decoded");

@@ -10,6 +10,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.SchemaDefinition;
+import io.holdfast.client.SchemaFormat;
+import io.holdfast.record.SchemaFraming;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -200,6 +203,65 @@ class PulsarTopicsIT {
         client.topics().delete(topic);
         sendBatch("text");
         assertThat(read(reader(MessageId.earliest))).containsExactly("text");
+    }
+
+    @Test
+    void shouldReadAValueOfAnotherProtocolWithTheSchemaOfItsId() throws Exception {
+        var schema = Schema.generic(avro("{'name':'item','type':'string'},{'name':'count','type':'long'}", Map.of()));
+        String count = "{'type':'record','name':'Sale','fields':[{'name':'count','type':'long'},"
+                + "{'name':'next','type':['null','Sale']},{'name':'item','type':'string'}]}";
+        int id = register(topic + "-value", SchemaFormat.AVRO, count);
+        int json = register(topic + "-json", SchemaFormat.JSON, "{}");
+        int removed = register(topic + "-removed", SchemaFormat.AVRO, count.replace("Sale", "Gone"));
+        removeSubject(topic + "-removed");
+        byte[] sale = {14, 0, 2, 'x'};
+        try (Reader<GenericRecord> typed = reader(schema);
+                Reader<byte[]> plain = reader(Schema.BYTES);
+                var other = client.newProducer()) {
+            for (byte[] value : List.of(
+                    SchemaFraming.frame(id, sale),
+                    new byte[] {0, 126, 0, 0, 0}, // plain Avro
+                    SchemaFraming.frame(json, "{}".getBytes(UTF_8)),
+                    SchemaFraming.frame(removed, sale))) {
+                other.send(ProducerRecord.of(topic, null, value)).join();
+            }
+
+            GenericRecord framed = typed.readNext(WAIT, SECONDS).getValue();
+            assertThat(List.of(framed.getField("item"), framed.getField("count")))
+                    .containsExactly("x", 7L);
+            assertThat(typed.readNext(WAIT, SECONDS).getValue().getField("count"))
+                    .isEqualTo(63L);
+            assertThatThrownBy(typed.readNext(WAIT, SECONDS)::getValue).isInstanceOf(RuntimeException.class);
+            assertThatThrownBy(typed.readNext(WAIT, SECONDS)::getValue).hasStackTraceContaining("no longer has it");
+            assertThat(plain.readNext(WAIT, SECONDS).getValue()).isEqualTo(SchemaFraming.frame(id, sale));
+        }
+    }
+
+    @Test
+    void shouldNotReadAMessageWithAnotherSchemaAfterItsOwnIsRemoved() throws Exception {
+        var visit = Schema.generic(avro("{'name':'page','type':'int'}", Map.of()));
+        var payment = Schema.generic(avro("{'name':'amount','type':'int'}", Map.of()));
+        try (Producer<GenericRecord> producer = producer(visit)) {
+            producer.send(visit.newRecordBuilder().set("page", 7).build());
+        }
+        removeSubject("pulsar:" + topic);
+
+        producer(payment).close();
+
+        try (Reader<GenericRecord> reader = reader(payment)) {
+            assertThatThrownBy(reader.readNext(WAIT, SECONDS)::getValue).hasStackTraceContaining("no longer has it");
+        }
+    }
+
+    private static int register(String subject, SchemaFormat format, String text) {
+        return client.schemas()
+                .register(subject, SchemaDefinition.of(format, text.replace('\'', '"')))
+                .id();
+    }
+
+    private static void removeSubject(String subject) {
+        client.schemas().deleteSubject(subject, false);
+        client.schemas().deleteSubject(subject, true);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.holdfast.cli;
 
-import io.holdfast.node.NettyMachineId;
 import io.holdfast.cli.backup.BackupCommand;
 import io.holdfast.cli.bench.BenchCommand;
 import io.holdfast.cli.consumer.ConsumerGroupCommand;
@@ -24,6 +23,7 @@ import io.holdfast.cli.session.ConnectionCommand;
 import io.holdfast.cli.session.RetainedCommand;
 import io.holdfast.cli.session.SessionCommand;
 import io.holdfast.cli.transaction.TransactionCommand;
+import io.holdfast.node.NettyMachineId;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Method;

@@ -53,11 +53,11 @@ final class MessagePrinter {
     private byte @Nullable [] bytes(ReceivedMessage message, String label, RecordDecoder decoder) {
         return switch (form) {
             case text -> {
-                byte[] value = decoder.readable(message.value());
+                byte[] value = decoder.readable(message.value(), message.headers());
                 yield Printable.of(value == null ? label : label + new String(value, UTF_8))
                         .getBytes(UTF_8);
             }
-            case raw -> decoder.readable(message.value());
+            case raw -> decoder.readable(message.value(), message.headers());
             case json -> RecordPrinter.json(decoder.json(message));
         };
     }

@@ -43,7 +43,7 @@ final class RecordPrinter {
 
     /** Prints a record, now or with {@link #flush}. */
     void print(ReceivedRecord record, RecordDecoder decoder) {
-        line(form == Form.json ? json(decoder.json(record)) : decoder.readable(record.value()));
+        line(form == Form.json ? json(decoder.json(record)) : decoder.readable(record.value(), record.headers()));
     }
 
     /** Prints bytes and a newline, now or with {@link #flush}. */

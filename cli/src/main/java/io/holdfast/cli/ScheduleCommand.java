@@ -64,8 +64,10 @@ final class ScheduleCommand extends CommandGroup {
             table.row(
                     record.id(),
                     record.deliverAt(),
-                    RecordText.brief(decoder.readable(record.record().key())),
-                    RecordText.brief(decoder.readable(record.record().value())));
+                    RecordText.brief(decoder.readable(
+                            record.record().key(), record.record().headers())),
+                    RecordText.brief(decoder.readable(
+                            record.record().value(), record.record().headers())));
         }
         table.print();
         Output.line(records.size() + " of " + page.totalRecords() + " records, " + page.totalBytes() + " bytes in all");
@@ -91,8 +93,10 @@ final class ScheduleCommand extends CommandGroup {
                         one.messageId(),
                         one.group(),
                         one.prepareTime(),
-                        RecordText.brief(decoder.readable(one.record().key())),
-                        RecordText.brief(decoder.readable(one.record().value())));
+                        RecordText.brief(decoder.readable(
+                                one.record().key(), one.record().headers())),
+                        RecordText.brief(decoder.readable(
+                                one.record().value(), one.record().headers())));
             }
             listed += page.records().size();
             next = page.nextPage();

@@ -9,7 +9,7 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.SchemaDefinition;
 import io.holdfast.client.SchemaFormat;
-import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.record.SchemaFraming;
 import io.holdfast.testing.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -17,6 +17,7 @@ import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.client.SchemaAdmin;
 import io.holdfast.client.SchemaCompatibility;
 import io.holdfast.client.SchemaDefinition;
 import io.holdfast.client.SchemaFormat;
@@ -38,8 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SchemaCopiesTest {
     private static final String SUBJECT = "orders-value";
     private static final int JUMP = 1_000_000;
-    private static Site main;
-    private static Site standby;
+    private Site main;
+    private Site standby;
 
     @TempDir
     Path folder;
@@ -99,13 +99,6 @@ class SchemaCopiesTest {
                     : -1;
         }
 
-        void clear() {
-            if (topics().contains(NAME)) {
-                new StoredSchemas(client).deleteRegistry();
-            }
-            topics().forEach(client.topics()::delete);
-        }
-
         SteppedMirror mirrorOf(Site source, String pattern) {
             return new SteppedMirror(client, source.node.address(), pattern);
         }
@@ -120,27 +113,22 @@ class SchemaCopiesTest {
         }
     }
 
-    @BeforeAll
-    static void start(@TempDir Path data) throws Exception {
+    /** A cluster that has had a registry never begins with id 1 again, so each test has new ones. */
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
         main = Site.start(data.resolve("main"));
         standby = Site.start(data.resolve("standby"));
+        main.client.topics().create("orders", 1, 1);
+        assertThat(main.register("a")).isEqualTo(1);
+        main.send("orders");
     }
 
-    @AfterAll
-    static void stop() throws Exception {
+    @AfterEach
+    void stop() throws Exception {
         for (Site site : List.of(main, standby)) {
             site.client.close();
             site.node.close();
         }
-    }
-
-    @BeforeEach
-    void reset() {
-        main.clear();
-        standby.clear();
-        main.client.topics().create("orders", 1, 1);
-        assertThat(main.register("a")).isEqualTo(1);
-        main.send("orders");
     }
 
     @Test
@@ -160,6 +148,33 @@ class SchemaCopiesTest {
         assertThat(main.versions("pulsar:orders")).containsExactly("1=2");
         assertThat(main.run(3, "backup restore --topic orders=taken " + folder))
                 .contains("version 1 of subject 'pulsar:taken' differs");
+    }
+
+    @Test
+    void shouldKeepTheNumberOfARemovedVersionOfPulsarUsedInACopy() {
+        SchemaAdmin schemas = main.client.schemas();
+        schemas.register("pulsar:orders", pulsar("STRING"));
+        schemas.deleteSubject("pulsar:orders", false);
+        schemas.deleteSubject("pulsar:orders", true);
+        main.run(0, "backup create " + folder);
+
+        standby.run(0, "backup restore --topic orders=copy " + folder);
+
+        assertThat(standby.client
+                        .schemas()
+                        .register("pulsar:copy", pulsar("INT32"))
+                        .version())
+                .isEqualTo(2);
+        standby.client.schemas().register("pulsar:taken", pulsar("INT32"));
+        assertThat(standby.run(3, "backup restore --topic orders=taken " + folder))
+                .contains("version 1 of subject 'pulsar:taken' differs");
+    }
+
+    @Test
+    void shouldNotGiveTheIdsOfADiscardedRegistryAgain() {
+        new StoredSchemas(main.client).deleteRegistry();
+
+        assertThat(main.register("b")).isGreaterThan(JUMP);
     }
 
     private static SchemaDefinition pulsar(String type) {

@@ -46,6 +46,9 @@ public final class HeaderNames {
     /** In a stream, the record replaces the earlier ones of its {@code subject}, or {@code all}. */
     public static final String ROLLUP = "holdfast-rollup";
 
+    /** The version of the schema of a message of Pulsar, in decimal. Its key and value have no {@link SchemaFraming}. */
+    public static final String PULSAR_SCHEMA_VERSION = "holdfast-pulsar-schema-version";
+
     /** Start of all these names. */
     public static final String RESERVED_PREFIX = "holdfast-";
 

@@ -86,9 +86,13 @@ final class MissingSchemas {
 
     /** The copied records name this version by its number, so it cannot get another one. */
     private void addWithItsNumber(SchemaVersionRow version) {
-        if (isTaken(version)) {
+        int other = to.version(version.getSubject(), version.getVersion()).getId();
+        if (isTaken(version) || (version.getId() == 0 && other != 0 && !from.schemas.containsKey(other))) {
             throw conflict("version " + version.getVersion() + " of subject '" + version.getSubject()
                     + "' differs in the two registries: delete it permanently in the target");
+        }
+        if (version.getId() == 0 && !to.versions(version.getSubject()).containsKey(version.getVersion())) {
+            rows.add(RegistryRecord.newBuilder().setVersion(version).build());
         }
         if (from.schema(version.getId()).hasDefinition()
                 && seenVersions.add(version)

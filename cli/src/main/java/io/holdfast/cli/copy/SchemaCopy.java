@@ -2,6 +2,7 @@ package io.holdfast.cli.copy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Topic;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.record.SchemaSubjectNames;
@@ -85,12 +86,22 @@ public final class SchemaCopy {
             return List.of();
         }
         to.catchUp(target, RegistryEnd.of(target));
-        return merged == from.changes() + to.changes()
-                ? List.of()
-                : MissingSchemas.between(from, to, followed, restored);
+        if (merged == from.changes() + to.changes()) {
+            return List.of();
+        }
+        List<RegistryRecord> rows = MissingSchemas.between(from, to, followed, restored);
+        boolean refusesRemovals = rows.stream().anyMatch(SchemaCopy::isRemovedVersion)
+                && target.cluster().describe().featureLevel() < FeatureLevel.FIFTH;
+        return refusesRemovals
+                ? rows.stream().filter(row -> !isRemovedVersion(row)).toList()
+                : rows;
+    }
+
+    private static boolean isRemovedVersion(RegistryRecord row) {
+        return row.hasVersion() && row.getVersion().getId() == 0;
     }
 
     private static int versions(List<RegistryRecord> rows) {
-        return (int) rows.stream().filter(RegistryRecord::hasVersion).count();
+        return (int) rows.stream().filter(row -> row.getVersion().getId() != 0).count();
     }
 }

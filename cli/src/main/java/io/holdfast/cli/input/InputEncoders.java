@@ -3,7 +3,7 @@ package io.holdfast.cli.input;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.client.ProducerRecord;
-import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.record.SchemaFraming;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -123,8 +123,8 @@ public final class PeekCommand implements Callable<Integer> {
                     holder == null
                             ? queued.member()
                             : holder.name() + "@" + holder.client().address(),
-                    RecordText.brief(record == null ? null : decoder.readable(record.key())),
-                    RecordText.brief(record == null ? null : decoder.readable(record.value())),
+                    RecordText.brief(record == null ? null : decoder.readable(record.key(), record.headers())),
+                    RecordText.brief(record == null ? null : decoder.readable(record.value(), record.headers())),
                     queued.lastFailure());
         }
         table.print();

@@ -15,16 +15,23 @@ public final class DecodeOption {
     @Nullable
     Boolean decode;
 
+    @Option(
+            names = "--decode-as",
+            paramLabel = "NAME",
+            description = "The nested Protobuf message of records that can be one of two.")
+    String messageName = "";
+
     public RecordDecoder decoder(HoldfastClient client) {
         return decoder(client, false);
     }
 
     /** @param wantsBytes whether the user has asked for raw output, which a terminal then gets too */
     public RecordDecoder decoder(HoldfastClient client, boolean wantsBytes) {
-        boolean decodes = decode == null ? !wantsBytes && Output.isTerminal() : decode;
+        boolean decodes = decode == null ? !messageName.isEmpty() || (!wantsBytes && Output.isTerminal()) : decode;
         return new RecordDecoder(
                 decodes ? new SchemaCache(client.schemas()::get) : null,
-                decode != null,
+                decode != null || !messageName.isEmpty(),
+                messageName,
                 warning -> Output.error("warning: " + warning));
     }
 }

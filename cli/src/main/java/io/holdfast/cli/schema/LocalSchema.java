@@ -7,7 +7,7 @@ import io.holdfast.client.SchemaVersion;
 import io.holdfast.node.schema.SchemaFormats;
 import io.holdfast.node.schema.format.ParsedSchema;
 import io.holdfast.node.schema.format.SchemaException;
-import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.record.SchemaFraming;
 import io.holdfast.v1.SchemaFormat;
 
 /**

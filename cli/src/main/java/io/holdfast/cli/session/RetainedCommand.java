@@ -82,7 +82,7 @@ public final class RetainedCommand extends CommandGroup {
                 one.message().subject(),
                 one.retainTime().truncatedTo(ChronoUnit.SECONDS),
                 one.valueBytes(),
-                RecordText.brief(isWhole ? decoder.readable(value) : value));
+                RecordText.brief(isWhole ? decoder.readable(value, one.message().headers()) : value));
     }
 
     /** A filter of MQTT is a valid subject too, but matches nothing. */

@@ -11,7 +11,9 @@ import io.holdfast.client.SchemaDefinition;
 import io.holdfast.client.SchemaFormat;
 import io.holdfast.client.SchemaVersion;
 import io.holdfast.client.WriteOutcome;
-import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.RecordHeader;
+import io.holdfast.record.SchemaFraming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +32,21 @@ class RecordDecoderTest {
             calls++;
             return new ResolvedSchema(text, Map.of());
         });
-        RecordDecoder decoder = new RecordDecoder(schemas, true, warnings::add);
+        RecordDecoder decoder = new RecordDecoder(schemas, true, "", warnings::add);
 
-        assertThat(decoder.readable(TYPED))
-                .isEqualTo(decoder.readable(TYPED))
+        assertThat(decoder.readable(TYPED, List.of()))
+                .isEqualTo(decoder.readable(TYPED, List.of()))
                 .asString(UTF_8)
                 .isEqualTo("\"\\u007f\"");
         assertThat(calls).isOne();
+    }
+
+    @Test
+    void shouldNotTakeTheFirstBytesOfAMessageOfPulsarForAnId() {
+        List<RecordHeader> headers = List.of(new RecordHeader(HeaderNames.PULSAR_SCHEMA_VERSION, new byte[] {'0'}));
+
+        assertThat(failing(ErrorReason.UNAVAILABLE, true).readable(TYPED, headers))
+                .isEqualTo(TYPED);
     }
 
     @Test
@@ -44,7 +54,7 @@ class RecordDecoderTest {
         RecordDecoder decoder = failing(ErrorReason.SCHEMA_NOT_FOUND, true);
         for (int id = 1; id < 100; id++) {
             byte[] bytes = SchemaFraming.frame(id, new byte[0]);
-            assertThat(decoder.readable(bytes)).isEqualTo(bytes);
+            assertThat(decoder.readable(bytes, List.of())).isEqualTo(bytes);
         }
         assertThat(warnings).hasSize(10);
     }
@@ -52,13 +62,13 @@ class RecordDecoderTest {
     @Test
     void shouldFailWithoutARegistryOnlyIfTheUserAskedToDecode() {
         RecordDecoder inTerminal = failing(ErrorReason.UNAVAILABLE, false);
-        assertThat(inTerminal.readable(TYPED))
-                .isEqualTo(inTerminal.readable(TYPED))
+        assertThat(inTerminal.readable(TYPED, List.of()))
+                .isEqualTo(inTerminal.readable(TYPED, List.of()))
                 .isEqualTo(TYPED);
         assertThat(calls).isOne();
         assertThat(warnings).hasSize(1);
 
-        assertThatThrownBy(() -> failing(ErrorReason.UNAVAILABLE, true).readable(TYPED))
+        assertThatThrownBy(() -> failing(ErrorReason.UNAVAILABLE, true).readable(TYPED, List.of()))
                 .isInstanceOf(HoldfastException.class);
     }
 
@@ -67,6 +77,6 @@ class RecordDecoderTest {
             calls++;
             throw new HoldfastException(reason, WriteOutcome.NOT_APPLIED, "refused");
         });
-        return new RecordDecoder(schemas, isRequired, warnings::add);
+        return new RecordDecoder(schemas, isRequired, "", warnings::add);
     }
 }

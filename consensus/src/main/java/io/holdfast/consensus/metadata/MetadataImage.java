@@ -256,6 +256,10 @@ public final class MetadataImage {
         return section(Topics.class).nextId();
     }
 
+    public boolean hasDiscardedSchemas() {
+        return section(Topics.class).hasDiscardedSchemas();
+    }
+
     /** The address at which other nodes reach a node; empty if the node does not exist. */
     public String nodeAddress(int nodeId) {
         NodeRow node = nodes().get(nodeId);

@@ -183,12 +183,13 @@ final class TopicCommands {
                 && (relays
                         || image.holds().keepRecords()
                         || !image.draining().ofTopic(topic.getTopicId()).isEmpty());
+        Topics others = SchemaTopic.isRegistry(topic) && image.supports(FeatureLevel.FIFTH)
+                ? topics.without(name).withDiscardedSchemas()
+                : topics.without(name);
         return image.with(
                 context.index(),
                 image.snapshots().without(snapshot -> snapshot.getTopicId() == topic.getTopicId()),
-                stays
-                        ? topics.without(name).with(asDraining(relays ? asDeletedHome(topic) : topic))
-                        : topics.without(name),
+                stays ? others.with(asDraining(relays ? asDeletedHome(topic) : topic)) : others,
                 stays ? image.draining() : image.draining().withoutTopic(topic.getTopicId()),
                 image.groups().withoutTopic(name),
                 image.namespaces().withoutQueueOf(name));

@@ -16,10 +16,17 @@ import java.util.TreeMap;
  * The topics, by name and by id. Immutable.
  *
  * @param nextId id of the next topic; ids increase and are never reused
+ * @param hasDiscardedSchemas whether the topic of a schema registry was deleted
  */
-public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> byId, long nextId, SubjectHomes homes)
+public record Topics(
+        NavigableMap<String, TopicRow> byName,
+        Map<Long, TopicRow> byId,
+        long nextId,
+        SubjectHomes homes,
+        boolean hasDiscardedSchemas)
         implements MetadataSection {
-    public static final Topics EMPTY = new Topics(Collections.emptyNavigableMap(), Map.of(), 1, SubjectHomes.NONE);
+    public static final Topics EMPTY =
+            new Topics(Collections.emptyNavigableMap(), Map.of(), 1, SubjectHomes.NONE, false);
 
     /** The system topic of consumer groups. */
     public static final String CONSUMER_GROUPS = "__consumer-groups";
@@ -37,18 +44,26 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
                         EMPTY.byName,
                         EMPTY.byId,
                         Math.max(EMPTY.nextId, snapshot.getTopics().getNextId()),
-                        EMPTY.homes)
+                        EMPTY.homes,
+                        snapshot.getTopics().getHasDiscardedSchemas())
                 .with(snapshot.getTopics().getTopicsList());
     }
 
     @Override
     public void store(MetadataImageRow.Builder snapshot) {
-        snapshot.getTopicsBuilder().addAllTopics(byName.values()).setNextId(nextId);
+        snapshot.getTopicsBuilder()
+                .addAllTopics(byName.values())
+                .setNextId(nextId)
+                .setHasDiscardedSchemas(hasDiscardedSchemas);
     }
 
     @Override
     public Topics formedAt(long formedMs) {
-        return new Topics(byName, byId, Math.max(nextId, formedMs), homes);
+        return new Topics(byName, byId, Math.max(nextId, formedMs), homes, hasDiscardedSchemas);
+    }
+
+    Topics withDiscardedSchemas() {
+        return new Topics(byName, byId, nextId, homes, true);
     }
 
     Topics with(TopicRow row) {
@@ -69,7 +84,8 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
                 names,
                 ids,
                 next,
-                homes.with(names, rows.stream().map(TopicRow::getName).toList()));
+                homes.with(names, rows.stream().map(TopicRow::getName).toList()),
+                hasDiscardedSchemas);
     }
 
     Topics without(String name) {
@@ -79,7 +95,7 @@ public record Topics(NavigableMap<String, TopicRow> byName, Map<Long, TopicRow> 
         if (gone != null) {
             ids.remove(gone.getTopicId());
         }
-        return new Topics(names, ids, nextId, homes.with(names, List.of(name)));
+        return new Topics(names, ids, nextId, homes.with(names, List.of(name)), hasDiscardedSchemas);
     }
 
     /** Whether the partitions of this topic store the cluster's own state instead of records. */

@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaSettingsRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
+import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.SchemaDefinition;
@@ -22,6 +23,7 @@ final class RegistryRecords {
 
     private static final int ENTRY_BYTES = 350;
     private static final int REMOVED_SCHEMA_BYTES = 200;
+    private static final int USER_BYTES = 90;
 
     private RegistryRecords() {}
 
@@ -76,6 +78,10 @@ final class RegistryRecords {
 
     /** What a node keeps in the heap for a record. */
     static long heapBytes(RegistryRecord record) {
+        return isRemoval(record) ? 0 : rowBytes(record) + (record.getUser() == 0 ? 0 : USER_BYTES);
+    }
+
+    private static long rowBytes(RegistryRecord record) {
         if (record.hasSchema() && !record.getSchema().hasDefinition()) {
             return REMOVED_SCHEMA_BYTES;
         }
@@ -89,12 +95,14 @@ final class RegistryRecords {
         String subject = record.hasVersion()
                 ? record.getVersion().getSubject()
                 : record.getSettings().getSubject();
-        return isRemoval(record) ? 0 : ENTRY_BYTES + 2L * subject.length();
+        return ENTRY_BYTES + 2L * subject.length();
     }
 
+    /** Whether a node keeps nothing of the row. The number of a removed version stays used if records name it. */
     static boolean isRemoval(RegistryRecord record) {
         return record.hasVersion()
                 ? record.getVersion().getId() == 0
+                        && !SchemaSubjectNames.isOwned(record.getVersion().getSubject())
                 : record.hasSettings()
                         && record.getSettings().getSettings().equals(SchemaSettings.getDefaultInstance());
     }

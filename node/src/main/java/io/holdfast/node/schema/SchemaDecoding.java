@@ -6,7 +6,7 @@ import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
 import io.holdfast.node.schema.format.ParsedSchema;
 import io.holdfast.node.schema.format.SchemaException;
-import io.holdfast.node.schema.format.SchemaFraming;
+import io.holdfast.record.SchemaFraming;
 import io.holdfast.v1.DecodeValuesRequest;
 import io.holdfast.v1.DecodeValuesResponse;
 import io.holdfast.v1.DecodedValue;

@@ -83,6 +83,12 @@ final class SchemaMerge {
         if (row.getVersion() < 1) {
             throw noRow();
         }
+        if (row.getId() == 0 && SchemaSubjectNames.isOwned(row.getSubject())) { // its number stays used
+            if (version(VersionKey.of(row)) == null) {
+                records.add(RegistryRecords.of(row));
+            }
+            return;
+        }
         SchemaRow schema = schema(row.getId());
         if (schema == null || !schema.hasDefinition()) {
             throw SchemaRefusals.noId(row.getId());

@@ -1,55 +1,63 @@
 package io.holdfast.node.schema;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Principal;
 import io.holdfast.v1.ErrorReason;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Limits the memory of the table. Its last part is a reserve, of which each user gets little, so that one user cannot stop the others.
- * The counts are not stored: a new leader gives each user a part of what is left then. For the thread of {@link SchemaWriter}.
+ * Limits the memory of the table. A user can take as much as stays free for the others. From feature level 5 on, each row names its user.
+ * Below, only the leader counts, so a new leader gives each user another share. For the thread of {@link SchemaWriter}.
  */
 final class SchemaQuota {
-    /** The reserve is one of so many parts of the limit. */
-    private static final int RESERVE_PARTS = 8;
-
-    /** A user gets one of so many parts of what is left of the reserve. */
-    private static final int USER_PARTS = 16;
-
     private final long bytesMax;
-    private final long reserveBytes;
     private final Predicate<Principal> mayFill;
-    private final Map<Principal, Long> takenBytes = new HashMap<>();
+    private final BooleanSupplier storesUsers;
+    private final Map<Principal, Long> unstoredBytes = new HashMap<>();
 
-    /** @param mayFill whether a user may take the whole reserve */
-    SchemaQuota(long bytesMax, Predicate<Principal> mayFill) {
+    /** @param mayFill whether a user may take all memory */
+    SchemaQuota(long bytesMax, Predicate<Principal> mayFill, BooleanSupplier storesUsers) {
         this.bytesMax = bytesMax;
-        this.reserveBytes = bytesMax / RESERVE_PARTS;
         this.mayFill = mayFill;
+        this.storesUsers = storesUsers;
     }
 
-    /** Refuses unless the user may add so many bytes to a table of this size. */
-    void check(Principal user, long tableBytes, long growth) {
-        long left = bytesMax - tableBytes - growth;
-        if (growth <= 0 || left >= reserveBytes) {
+    /** What a new row of the user gets as its user. */
+    long stored(Principal user) {
+        return storesUsers.getAsBoolean() ? hash(user) : 0;
+    }
+
+    private static long hash(Principal user) {
+        return Hashing.sha256().hashString(user.toString(), UTF_8).asLong();
+    }
+
+    /** Refuses unless the user may add so many bytes. */
+    void check(Principal user, SchemaTable table, long growth) {
+        if (growth <= 0) {
             return;
         }
+        long left = bytesMax - table.heapBytes() - growth;
         if (left < 0) {
             throw full("has reached its " + bytesMax + " bytes of memory");
         }
-        if (takenBytes.getOrDefault(user, 0L) + growth > left / USER_PARTS && !mayFill.test(user)) {
-            throw full("keeps the rest of its " + bytesMax + " bytes of memory for other users");
+        long taken = table.heapBytesOf(hash(user)) + unstoredBytes.getOrDefault(user, 0L);
+        if (taken + growth > left && !mayFill.test(user)) {
+            throw full("keeps its last " + left + " bytes of memory for other users, and you have " + taken);
         }
     }
 
-    /** Call it when the change is stored, with the arguments of {@link #check}. */
-    void count(Principal user, long tableBytes, long growth) {
-        if (bytesMax - tableBytes - growth >= reserveBytes) {
-            takenBytes.clear();
+    /** Call it when the change is stored. */
+    void count(Principal user, long growth) {
+        if (storesUsers.getAsBoolean()) {
+            unstoredBytes.clear();
         } else {
-            takenBytes.merge(user, growth, Long::sum);
+            unstoredBytes.put(user, Math.max(0, unstoredBytes.getOrDefault(user, 0L) + growth));
         }
     }
 

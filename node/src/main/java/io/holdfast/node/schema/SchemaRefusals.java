@@ -5,6 +5,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.SchemaError;
+import java.util.HashMap;
 import java.util.Map;
 
 /** Creates the refusals of the registry's rules. */
@@ -51,6 +52,13 @@ final class SchemaRefusals {
 
     static Refusal noVersion(VersionKey key) {
         return of(SchemaError.SCHEMA_ERROR_VERSION_NOT_FOUND, "choose another version: " + key + " was not found");
+    }
+
+    static Refusal removedId(int id) {
+        Refusal missing = noId(id);
+        Map<String, String> facts = new HashMap<>(missing.facts());
+        facts.put("schema_removed", "true");
+        return Refusal.of(missing.reason(), missing.message(), facts);
     }
 
     static Refusal noId(int id) {

@@ -73,7 +73,7 @@ final class SchemaRegistration {
                             ? "send an id, or set the mode READWRITE: subject '" + subject + "' is in the mode IMPORT"
                             : "send no id, or set the mode IMPORT: subject '" + subject + "' is in the mode READWRITE");
         }
-        int number = number(imports);
+        int number = number(imports, ids);
         if (!imports) {
             scope.checkNew(draft);
             checkCompatible(settings.getCompatibility());
@@ -100,7 +100,7 @@ final class SchemaRegistration {
                         .build());
     }
 
-    private int number(boolean imports) {
+    private int number(boolean imports, SchemaIds ids) {
         int wanted = request.getVersion();
         if (imports && wanted != 0) {
             VersionKey key = new VersionKey(subject, wanted);
@@ -110,13 +110,14 @@ final class SchemaRegistration {
             return wanted;
         }
         int highest = table.highestVersion(subject);
-        if (highest == Integer.MAX_VALUE) {
+        long next = wanted == 0 ? ids.nextVersion(table, subject) : highest + 1L;
+        if (next > Integer.MAX_VALUE) {
             throw SchemaRefusals.notPermitted("choose another subject: no version is left above " + highest);
         }
-        if (wanted != 0 && wanted != highest + 1) {
-            throw SchemaRefusals.invalid("the next version is " + (highest + 1) + ", not " + wanted);
+        if (wanted != 0 && wanted != next) {
+            throw SchemaRefusals.invalid("the next version is " + next + ", not " + wanted);
         }
-        return highest + 1;
+        return (int) next;
     }
 
     private void checkCompatible(SchemaCompatibility level) {

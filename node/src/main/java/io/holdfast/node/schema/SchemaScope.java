@@ -140,7 +140,8 @@ record SchemaScope(SchemaTable table, ParsedSchemas parser, SchemaRights rights)
     SchemaVersionRow readableVersion(int id) {
         SchemaVersionRow found = findReadable(id)
                 .or(() -> table.versionsAfter(VersionKey.startOf(""), id).findFirst())
-                .orElseThrow(() -> SchemaRefusals.noId(id));
+                .orElseThrow(
+                        () -> table.findSchema(id) == null ? SchemaRefusals.noId(id) : SchemaRefusals.removedId(id));
         rights.checkFound(found.getSubject());
         return found;
     }
@@ -199,6 +200,7 @@ record SchemaScope(SchemaTable table, ParsedSchemas parser, SchemaRights rights)
                 row.getDefinition().getFormat() == SchemaFormat.SCHEMA_FORMAT_PROTOBUF
                         ? parse(row).serializedText()
                         : row.getDefinition().getText();
+            case SCHEMA_VIEW_FRAMED -> parseReadable(row).framedText();
             case SCHEMA_VIEW_NO_TEXT -> "";
             default -> row.getDefinition().getText();
         };

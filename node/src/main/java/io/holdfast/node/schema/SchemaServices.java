@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Need;
@@ -64,10 +65,14 @@ public final class SchemaServices implements AutoCloseable {
                 store,
                 new SchemaQuota(
                         memory.bytesMax() - cacheBytes,
-                        user -> node.access().may(user, Need.cluster(Action.ACTION_ALTER))));
+                        user -> node.access().may(user, Need.cluster(Action.ACTION_ALTER)),
+                        () -> node.state().image().supports(FeatureLevel.FIFTH)));
         parser = new ParsedSchemas(memory, cacheBytes);
         ids = new SchemaIds(
-                () -> SchemaIds.identity(node.state()), () -> SchemaIds.hasForeignRecords(node.state()), new Random());
+                () -> SchemaIds.identity(node.state()),
+                () -> SchemaIds.hasForeignRecords(node.state()),
+                () -> node.state().image().hasDiscardedSchemas(),
+                new Random());
         ApiService.Builder service = ApiService.of(SchemaServiceGrpc.getServiceDescriptor());
         add(service, SchemaServiceGrpc.getRegisterSchemaMethod(), this::register);
         add(service, SchemaServiceGrpc.getDeleteSchemasMethod(), this::delete);

@@ -33,6 +33,13 @@ final class SchemaTable {
 
     private final Map<Integer, SchemaRow> schemas = new HashMap<>();
     private final NavigableMap<VersionKey, SchemaVersionRow> versions = new TreeMap<>();
+    /** The permanently deleted versions of owned subjects. */
+    private final NavigableMap<VersionKey, SchemaVersionRow> removedVersions = new TreeMap<>();
+
+    /** By the id, the {@link VersionKey} or the subject of a row. */
+    private final Map<Object, Long> users = new HashMap<>();
+
+    private final Map<Long, Long> bytesByUser = new HashMap<>();
     private final Map<String, SchemaSettings> settings = new HashMap<>();
     private final Map<Long, Integer> lastIds = new HashMap<>();
     private final Map<Integer, NavigableMap<VersionKey, SchemaVersionRow>> versionsById = new HashMap<>();
@@ -52,7 +59,15 @@ final class SchemaTable {
             return;
         }
         for (RegistryRecord record : records) {
-            heapBytes += growth(record);
+            RegistryRecord old = replaced(record);
+            if (old != null) {
+                count(old.getUser(), -RegistryRecords.heapBytes(old));
+            }
+            count(record.getUser(), RegistryRecords.heapBytes(record));
+            users.compute(
+                    key(record),
+                    (key, before) ->
+                            RegistryRecords.isRemoval(record) || record.getUser() == 0 ? null : record.getUser());
             if (record.hasSchema()) {
                 put(record.getSchema());
             } else if (record.hasVersion()) {
@@ -65,6 +80,21 @@ final class SchemaTable {
             }
         }
         end = newEnd;
+    }
+
+    private void count(long user, long bytes) {
+        heapBytes += bytes;
+        bytesByUser.merge(user, bytes, Long::sum);
+        bytesByUser.remove(user, 0L);
+    }
+
+    private static Object key(RegistryRecord record) {
+        if (record.hasSchema()) {
+            return record.getSchema().getId();
+        }
+        return record.hasVersion()
+                ? VersionKey.of(record.getVersion())
+                : record.getSettings().getSubject();
     }
 
     private void put(SchemaRow row) {
@@ -90,25 +120,46 @@ final class SchemaTable {
             versionsById.remove(old.getId(), Collections.emptyNavigableMap());
         }
         if (row.getId() != 0) {
+            removedVersions.remove(key);
             versions.put(key, row);
             versionsById.computeIfAbsent(row.getId(), id -> new TreeMap<>()).put(key, row);
+        } else if (!RegistryRecords.isRemoval(RegistryRecords.of(row))) {
+            removedVersions.put(key, row);
         }
     }
 
     /** How a record would change {@link #heapBytes}. */
     synchronized long growth(RegistryRecord record) {
+        RegistryRecord old = replaced(record);
+        return RegistryRecords.heapBytes(record) - (old == null ? 0 : RegistryRecords.heapBytes(old));
+    }
+
+    /** A row stays in the share of the user who has added it. */
+    synchronized RegistryRecord withUser(RegistryRecord record, long writer) {
+        RegistryRecord old = replaced(record);
+        return record.toBuilder().setUser(old == null ? writer : old.getUser()).build();
+    }
+
+    private @Nullable RegistryRecord replaced(RegistryRecord record) {
         RegistryRecord old;
         if (record.hasSchema()) {
             SchemaRow row = schemas.get(record.getSchema().getId());
             old = row == null ? null : RegistryRecords.of(row);
         } else if (record.hasVersion()) {
-            SchemaVersionRow row = versions.get(VersionKey.of(record.getVersion()));
+            VersionKey key = VersionKey.of(record.getVersion());
+            SchemaVersionRow row = versions.getOrDefault(key, removedVersions.get(key));
             old = row == null ? null : RegistryRecords.of(row);
         } else {
             String subject = record.getSettings().getSubject();
-            old = RegistryRecords.of(subject, settings(subject));
+            old = settings.containsKey(subject) ? RegistryRecords.of(subject, settings(subject)) : null;
         }
-        return RegistryRecords.heapBytes(record) - (old == null ? 0 : RegistryRecords.heapBytes(old));
+        return old == null
+                ? null
+                : old.toBuilder().setUser(users.getOrDefault(key(record), 0L)).build();
+    }
+
+    synchronized long heapBytesOf(long user) {
+        return bytesByUser.getOrDefault(user, 0L);
     }
 
     synchronized long end() {
@@ -180,10 +231,13 @@ final class SchemaTable {
         return List.copyOf(within(versions, subject).descendingMap().values());
     }
 
-    /** Deleted versions count. 0 if there is none. */
+    /** Softly deleted versions count, and in an owned subject all. 0 if there is none. */
     synchronized int highestVersion(String subject) {
-        NavigableMap<VersionKey, SchemaVersionRow> all = within(versions, subject);
-        return all.isEmpty() ? 0 : all.lastKey().version();
+        return Math.max(highest(within(versions, subject)), highest(within(removedVersions, subject)));
+    }
+
+    private static int highest(NavigableMap<VersionKey, SchemaVersionRow> ofSubject) {
+        return ofSubject.isEmpty() ? 0 : ofSubject.lastKey().version();
     }
 
     /** The versions after a key that have an id, or with 0 any id. The stream is lazy, and holds no lock between two versions. */

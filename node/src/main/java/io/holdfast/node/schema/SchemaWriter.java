@@ -32,17 +32,20 @@ final class SchemaWriter {
             SchemaThreads.checkAwaited(context);
             long end = loaded.table().end();
             long offset = end;
-            SchemaChange<R> change = rule.apply(loaded.table());
-            long tableBytes = loaded.table().heapBytes();
-            long growth =
-                    change.records().stream().mapToLong(loaded.table()::growth).sum();
-            quota.check(context.principal(), tableBytes, growth);
+            SchemaTable table = loaded.table();
+            SchemaChange<R> change = rule.apply(table);
+            long user = quota.stored(context.principal());
+            List<RegistryRecord> records = change.records().stream()
+                    .map(record -> table.withUser(record, user))
+                    .toList();
+            long growth = records.stream().mapToLong(table::growth).sum();
+            quota.check(context.principal(), table, growth);
             try {
-                for (List<RegistryRecord> batch : Lists.partition(change.records(), SchemaTopic.BATCH_ROWS_MAX)) {
+                for (List<RegistryRecord> batch : Lists.partition(records, SchemaTopic.BATCH_ROWS_MAX)) {
                     await(store.append(loaded, offset, batch));
                     offset += batch.size();
                 }
-                quota.count(context.principal(), tableBytes, growth);
+                quota.count(context.principal(), growth);
                 return change.response();
             } catch (Refusal e) {
                 if (offset != end) {

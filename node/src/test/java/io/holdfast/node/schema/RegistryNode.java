@@ -36,10 +36,12 @@ final class RegistryNode implements SchemaRights {
     final MemoryShare memory = MemoryShare.of(1 << 30);
     final SchemaStore store;
     Principal user = Principal.ofNode(1);
+    boolean wasDiscarded;
+    boolean storesUsers = true;
 
     private final SchemaWriter writer;
     private final ParsedSchemas parser = new ParsedSchemas(MemoryShare.of(1 << 20), 1 << 20);
-    private final SchemaIds ids = new SchemaIds(() -> "", () -> false, new Random(1));
+    private final SchemaIds ids = new SchemaIds(() -> "", () -> false, () -> wasDiscarded, new Random(1));
 
     RegistryNode(FakeSchemaLog log) {
         this(log, Long.MAX_VALUE);
@@ -47,7 +49,7 @@ final class RegistryNode implements SchemaRights {
 
     RegistryNode(FakeSchemaLog log, long bytesMax) {
         store = new SchemaStore(log, memory, Runnable::run);
-        writer = new SchemaWriter(store, new SchemaQuota(bytesMax, Principal::isNode));
+        writer = new SchemaWriter(store, new SchemaQuota(bytesMax, Principal::isNode, () -> storesUsers));
     }
 
     /** Avro with single quotes. Each reference is to the latest version of the subject with its name. */

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import io.holdfast.node.schema.format.SchemaFraming;
 import io.holdfast.node.schema.format.SchemaLimits;
+import io.holdfast.record.SchemaFraming;
 import io.holdfast.v1.CheckSchemaRequest;
 import io.holdfast.v1.DecodeValuesRequest;
 import io.holdfast.v1.DecodedValue;

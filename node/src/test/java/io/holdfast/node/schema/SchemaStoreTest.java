@@ -66,8 +66,43 @@ class SchemaStoreTest {
     }
 
     @Test
+    void shouldKeepTheNumbersThatRecordsNameThroughDeletionAndCompaction() {
+        node.register("pulsar:a", numbered(1));
+        node.register("pulsar:a", numbered(2));
+        node.delete("pulsar:a", 2, false);
+        node.delete("pulsar:a", 2, true);
+        assertThat(node.register("pulsar:a", numbered(3)).getVersion()).isEqualTo(3);
+
+        node.purge("pulsar:a");
+        log.compact();
+
+        assertThat(other.register("pulsar:a", numbered(4)).getVersion()).isEqualTo(4);
+        assertThat(node.current().table().heapBytes())
+                .isEqualTo(other.current().table().heapBytes());
+    }
+
+    @Test
+    void shouldJumpOnceOverTheNumbersThatARecoveryOrADiscardHasLost() {
+        node.register("pulsar:a", numbered(1));
+        long survived = log.end();
+        node.register("pulsar:a", numbered(2));
+        log.recoverAt(survived);
+
+        int next = node.register("pulsar:a", numbered(3)).getVersion();
+        assertThat(next).isGreaterThan(10_000);
+        assertThat(node.register("pulsar:a", numbered(4)).getVersion()).isEqualTo(next + 1);
+
+        log.replace();
+        node.wasDiscarded = true;
+        SchemaVersion first = node.register("pulsar:a", numbered(5));
+        assertThat(first.getId()).isGreaterThan(SchemaIds.JUMP_MIN);
+        assertThat(first.getVersion()).isGreaterThan(10_000);
+        assertThat(node.register("a", numbered(5)).getVersion()).isOne();
+    }
+
+    @Test
     void shouldJumpIfAWholeRegistryMayBeLost() {
-        assertThat(new SchemaIds(() -> "", () -> true, new Random(1))
+        assertThat(new SchemaIds(() -> "", () -> true, () -> false, new Random(1))
                         .assign(new SchemaTable(), SchemaRow.getDefaultInstance())
                         .getId())
                 .isGreaterThan(SchemaIds.JUMP_MIN);
@@ -118,6 +153,7 @@ class SchemaStoreTest {
     void shouldKeepRoomForOtherUsers() {
         for (boolean deletes : List.of(false, true)) { // a deleted schema still takes memory
             RegistryNode small = new RegistryNode(new FakeSchemaLog(), 200_000);
+            small.storesUsers = false;
             small.user = Principal.ofUser("greedy");
 
             assertThatThrownBy(() -> IntStream.range(1, 1_000).forEach(number -> {
@@ -131,6 +167,31 @@ class SchemaStoreTest {
             small.user = Principal.ofUser("modest");
             assertThat(small.register("b", numbered(0)).getVersion()).isOne();
         }
+    }
+
+    @Test
+    void shouldKeepTheShareOfAUserWhenTheLeaderChanges() {
+        for (int leaders = 0; leaders < 5; leaders++) {
+            RegistryNode leader = leaderFor("greedy");
+            int from = 1_000 * leaders;
+            assertThatThrownBy(() -> IntStream.range(from, from + 1_000)
+                            .forEach(number -> leader.register("a", numbered(number))))
+                    .hasMessageContaining("for other users");
+            log.compact();
+        }
+        assertThat(node.current().table().heapBytes()).isBetween(95_000L, 100_000L);
+        SchemaDefinition large = avro("{'type':'int','note':'" + "x".repeat(40_000) + "'}");
+        assertThat(leaderFor("modest").register("b", large).getVersion()).isOne();
+
+        node.purge("a");
+        assertThat(leaderFor("greedy").register("a", numbered(0)).getVersion()).isOne();
+    }
+
+    private RegistryNode leaderFor(String user) {
+        RegistryNode leader = new RegistryNode(log, 200_000);
+        leader.user = Principal.ofUser(user);
+        leader.current();
+        return leader;
     }
 
     @Test

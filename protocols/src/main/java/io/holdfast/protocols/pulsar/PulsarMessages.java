@@ -34,8 +34,6 @@ final class PulsarMessages {
     /** Only beside an event time. */
     private static final String PUBLISH_MS = PREFIX + "publish-ms";
 
-    private static final String SCHEMA_VERSION = PREFIX + "schema-version";
-
     /** Marks a key that clients get in base64. */
     private static final String BINARY_KEY = PREFIX + "binary-key";
 
@@ -90,7 +88,8 @@ final class PulsarMessages {
         }
         record.addHeaders(header(PRODUCER, send.getProducerName() + ":" + message.getSequenceId()));
         if (send.hasSchemaVersion() && send.getSchemaVersionSize() == Long.BYTES) {
-            record.addHeaders(header(SCHEMA_VERSION, Long.toString(Longs.fromByteArray(send.getSchemaVersion()))));
+            record.addHeaders(header(
+                    HeaderNames.PULSAR_SCHEMA_VERSION, Long.toString(Longs.fromByteArray(send.getSchemaVersion()))));
         }
         if (message.getEventTime() == 0) {
             return record.setEventTime(Headers.timestamp(send.getPublishTime()));
@@ -183,6 +182,10 @@ final class PulsarMessages {
                 .setSequenceId(0)
                 .setPublishTime(timeMs)
                 .setUncompressedSize(record.getValue().size());
+        if (record.getHeadersList().stream()
+                .noneMatch(header -> header.getName().equals(PRODUCER))) {
+            PulsarSchemas.versionOfFramed(record.getValue()).ifPresent(message::setSchemaVersion);
+        }
         boolean isKeyBinary = !record.getKey().isValidUtf8();
         for (Header header : record.getHeadersList()) {
             String name = header.getName();
@@ -194,7 +197,7 @@ final class PulsarMessages {
                             .setSequenceId(number(value.substring(colon + 1)));
                 }
                 case PUBLISH_MS -> message.setPublishTime(number(value)).setEventTime(timeMs);
-                case SCHEMA_VERSION -> message.setSchemaVersion(Longs.toByteArray(number(value)));
+                case HeaderNames.PULSAR_SCHEMA_VERSION -> message.setSchemaVersion(Longs.toByteArray(number(value)));
                 case BINARY_KEY -> isKeyBinary = true;
                 case BATCH -> {}
                 case HeaderNames.MESSAGE_GROUP ->

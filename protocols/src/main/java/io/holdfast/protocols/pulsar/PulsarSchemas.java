@@ -2,10 +2,12 @@ package io.holdfast.protocols.pulsar;
 
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.SchemaFraming;
 import io.holdfast.record.SchemaSubjectNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CheckSchemaRequest;
@@ -19,6 +21,7 @@ import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.SchemaDefinition;
 import io.holdfast.v1.SchemaServiceGrpc;
 import io.holdfast.v1.SchemaVersion;
+import io.holdfast.v1.SchemaView;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
 import java.util.List;
@@ -31,8 +34,20 @@ import org.apache.pulsar.common.api.proto.Schema;
 import org.apache.pulsar.common.api.proto.ServerError;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the schemas of a topic in the registry. Pulsar counts versions from 0, and the registry from 1. Any thread. */
+/**
+ * Keeps the schemas of a topic in the registry. Pulsar counts versions from 0, and the registry from 1. A client decodes a message with
+ * its own schema if it finds none for the message. Any thread.
+ */
 record PulsarSchemas(GatewayContext gateway) {
+    /** This number plus an id is the version of another protocol's value that begins with the id. */
+    private static final long FRAMED = 1L << Integer.SIZE;
+
+    static Optional<byte[]> versionOfFramed(ByteString value) {
+        int id = SchemaFraming.id(value.substring(0, Math.min(value.size(), SchemaFraming.HEADER_BYTES))
+                .asReadOnlyByteBuffer());
+        return id == 0 ? Optional.empty() : Optional.of(Longs.toByteArray(FRAMED + id));
+    }
+
     void addTo(PulsarSession session, CommandTable commands) {
         commands.addRequest(
                 BaseCommand.Type.GET_SCHEMA,
@@ -68,21 +83,64 @@ record PulsarSchemas(GatewayContext gateway) {
 
     private CompletableFuture<BaseCommand> get(RequestContext context, CommandGetSchema request) {
         PulsarName name = PulsarName.parse(request.getTopic());
-        int number = request.hasSchemaVersion() ? number(request.getSchemaVersion()) : 0;
-        return find(context, name.stored(), number).thenApply(found -> {
-            // With this code, clients go on without a schema.
-            SchemaVersion version =
-                    found.orElseThrow(() -> new PulsarError(ServerError.TopicNotFound, name + " has no such schema"));
-            BaseCommand answer = PulsarFrame.of(BaseCommand.Type.GET_SCHEMA_RESPONSE);
-            SchemaDefinitions.fill(
-                    answer.setGetSchemaResponse()
-                            .setRequestId(request.getRequestId())
-                            .setSchemaVersion(bytes(version))
-                            .setSchema()
-                            .setName(name.local()),
-                    version.getDefinition());
+        long wanted = request.hasSchemaVersion() ? parse(request.getSchemaVersion()) : -1;
+        if (wanted > FRAMED) {
+            return getFramed(context, request, Ints.saturatedCast(wanted - FRAMED));
+        }
+        return find(context, name.stored(), Ints.saturatedCast(wanted + 1)).thenApply(found -> {
+            SchemaVersion version = found.orElseThrow(() -> wanted < 0 ? noSchema(request) : unreadable(request));
+            BaseCommand answer = answer(request, bytes(version));
+            SchemaDefinitions.fill(answer.getGetSchemaResponse().getSchema(), version.getDefinition());
             return answer;
         });
+    }
+
+    private CompletableFuture<BaseCommand> getFramed(RequestContext context, CommandGetSchema request, int id) {
+        GetSchemaRequest byId = GetSchemaRequest.newBuilder()
+                .setId(id)
+                .setView(SchemaView.SCHEMA_VIEW_FRAMED)
+                .build();
+        return gateway.operations()
+                .call(context, SchemaServiceGrpc.getGetSchemaMethod(), byId)
+                .exceptionally(failure -> {
+                    Refusal refusal = Errors.refusal(failure);
+                    if (refusal.reason() != ErrorReason.ERROR_REASON_SCHEMA_NOT_FOUND) {
+                        throw refusal;
+                    }
+                    // Plain Avro can begin with a zero byte too.
+                    throw refusal.facts().containsKey("schema_removed") ? unreadable(request) : noSchema(request);
+                })
+                .thenApply(found -> {
+                    ByteString avro = found.getSchema().getDefinition().getTextBytes();
+                    BaseCommand answer = answer(request, request.getSchemaVersion());
+                    answer.getGetSchemaResponse()
+                            .getSchema()
+                            .setType(avro.isEmpty() ? Schema.Type.None : Schema.Type.Avro)
+                            .setSchemaData(avro.toByteArray());
+                    return answer;
+                });
+    }
+
+    private static BaseCommand answer(CommandGetSchema request, byte[] version) {
+        BaseCommand answer = PulsarFrame.of(BaseCommand.Type.GET_SCHEMA_RESPONSE);
+        answer.setGetSchemaResponse()
+                .setRequestId(request.getRequestId())
+                .setSchemaVersion(version)
+                .setSchema()
+                .setName(PulsarName.parse(request.getTopic()).local());
+        return answer;
+    }
+
+    /** With this code, clients go on without a schema. */
+    private static PulsarError noSchema(CommandGetSchema request) {
+        return new PulsarError(ServerError.TopicNotFound, request.getTopic() + " has no such schema");
+    }
+
+    private static PulsarError unreadable(CommandGetSchema request) {
+        return new PulsarError(
+                ServerError.IncompatibleSchema,
+                "read the message as bytes, or restore its schema: the registry no longer has it for "
+                        + request.getTopic());
     }
 
     private CompletableFuture<BaseCommand> getOrCreate(RequestContext context, CommandGetOrCreateSchema request) {
@@ -198,10 +256,10 @@ record PulsarSchemas(GatewayContext gateway) {
         return Longs.toByteArray(version.getVersion() - 1L);
     }
 
-    private static int number(byte[] version) {
+    private static long parse(byte[] version) {
         if (version.length != Long.BYTES) {
             throw new PulsarError(ServerError.IncompatibleSchema, "send the version of a schema in 8 bytes");
         }
-        return Ints.saturatedCast(Longs.fromByteArray(version) + 1);
+        return Longs.fromByteArray(version);
     }
 }

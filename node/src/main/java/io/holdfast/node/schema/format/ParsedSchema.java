@@ -19,6 +19,11 @@ public interface ParsedSchema {
         return text();
     }
 
+    /** See SCHEMA_VIEW_FRAMED. */
+    default String framedText() {
+        return "";
+    }
+
     /** Refuses mistakes that other registries tolerate, such as an invalid default. An imported schema is exempt. */
     default void checkNew() {}
 
@@ -27,6 +32,11 @@ public interface ParsedSchema {
 
     /** Returns JSON on one line for the bytes of a record that follow the id of its schema. */
     String decode(ByteBuffer payload);
+
+    /** @param messageName chooses the message of Protobuf if the bytes can be one of two */
+    default String decode(ByteBuffer payload, String messageName) {
+        return decode(payload);
+    }
 
     /**
      * The reverse of {@link #decode}.

@@ -6,7 +6,9 @@ import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.ParsedSchema;
 import io.holdfast.node.schema.format.SchemaWalk;
+import io.holdfast.record.SchemaFraming;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,20 @@ public final class AvroSchema implements ParsedSchema {
     @Override
     public String indentedText() {
         return JsonText.indented(text);
+    }
+
+    /** The record gets another namespace, because its fields can contain the original. */
+    @Override
+    public String framedText() {
+        Schema root = types.root();
+        if (root.getType() != Schema.Type.RECORD) {
+            return "";
+        }
+        Schema header = Schema.createFixed("Header", null, "holdfast.framing", SchemaFraming.HEADER_BYTES);
+        List<Schema.Field> fields = new ArrayList<>(List.of(new Schema.Field("_holdfast_framing", header)));
+        root.getFields().forEach(field -> fields.add(new Schema.Field(field.name(), field.schema())));
+        return Schema.createRecord(root.getName(), null, "holdfast.framed", false, fields)
+                .toString();
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.holdfast.node.schema.format.protobuf;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates between records and Protobuf's JSON mapping. The indexes lead from the file to the message.
@@ -39,10 +42,11 @@ final class ProtoRecords {
 
     private ProtoRecords() {}
 
-    static String decode(FileDescriptor file, ByteBuffer payload) {
+    /** @param chosen counts if the indexes can mean it or another message */
+    static String decode(FileDescriptor file, ByteBuffer payload, @Nullable GenericDescriptor chosen) {
         BoundedText json = new BoundedText();
         try {
-            DynamicMessage message = parse(file, payload);
+            DynamicMessage message = parse(file, payload, chosen);
             JsonFormat.printer()
                     .usingTypeRegistry(typesOfAny(message.getDescriptorForType()))
                     .preservingProtoFieldNames()
@@ -58,21 +62,30 @@ final class ProtoRecords {
                         escape.group(1) == null ? "$0" : Character.toString(Integer.parseInt(escape.group(1), 16)));
     }
 
-    private static DynamicMessage parse(FileDescriptor file, ByteBuffer payload) throws IOException {
+    /**
+     * Serializers count the entries of maps by default. So the other reading needs proof, and a field that the first lacks is none: a
+     * forwarded record can have it.
+     */
+    private static DynamicMessage parse(FileDescriptor file, ByteBuffer payload, @Nullable GenericDescriptor chosen)
+            throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(payload.duplicate());
         List<Descriptor> types = readTypes(file, in);
         ByteBuffer bytes = payload.slice().position(in.getTotalBytesRead());
+        if (chosen instanceof Descriptor type && types.contains(type)) {
+            return parse(type, bytes);
+        }
         if (types.size() == 1) {
             return parse(types.get(0), bytes);
         }
-        List<DynamicMessage> fitting = types.stream()
-                .flatMap(type -> parseExactly(type, bytes).stream())
+        List<DynamicMessage> possible = types.stream()
+                .flatMap(type -> parseIfPossible(type, bytes).stream())
                 .toList();
-        if (fitting.size() != 1) {
-            throw new IOException("its indexes can mean " + types.get(0).getFullName() + " or "
-                    + types.get(1).getFullName() + ": declare nested messages before maps, or at the top level");
+        if (possible.size() == 1
+                || (possible.size() == 2 && !hasUnknownFields(possible.get(0)) && hasUnknownFields(possible.get(1)))) {
+            return possible.get(0);
         }
-        return fitting.get(0);
+        throw new IOException("it can be " + types.get(0).getFullName() + " or "
+                + types.get(1).getFullName() + ": name the message with holdfast consume --decode-as");
     }
 
     private static DynamicMessage parse(Descriptor type, ByteBuffer bytes) throws IOException {
@@ -83,16 +96,23 @@ final class ProtoRecords {
         return message;
     }
 
-    private static Optional<DynamicMessage> parseExactly(Descriptor type, ByteBuffer bytes) {
+    /** The library takes a declared field with another wire type for an unknown one. No compatible schema writes that. */
+    private static Optional<DynamicMessage> parseIfPossible(Descriptor type, ByteBuffer bytes) {
         try {
             return Optional.of(parse(type, bytes))
-                    .filter(message -> message.getUnknownFields().asMap().isEmpty());
+                    .filter(message -> message.getUnknownFields().asMap().keySet().stream()
+                            .map(type::findFieldByNumber)
+                            .allMatch(field -> field == null || field.getType() == FieldDescriptor.Type.ENUM));
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    /** One or two messages, because serializers disagree on whether the entry of a map has an index. */
+    private static boolean hasUnknownFields(DynamicMessage message) {
+        return !message.getUnknownFields().asMap().isEmpty();
+    }
+
+    /** One or two messages, because serializers disagree on whether the entry of a map has an index. In the first, it has one. */
     private static List<Descriptor> readTypes(FileDescriptor file, CodedInputStream in) throws IOException {
         int count = in.readSInt32();
         if (count < 0 || count > SchemaLimits.DEPTH_MAX) {

@@ -92,7 +92,13 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public String decode(ByteBuffer payload) {
-        return ProtoRecords.decode(file, payload);
+        return decode(payload, "");
+    }
+
+    @Override
+    public String decode(ByteBuffer payload, String messageName) {
+        return ProtoRecords.decode(
+                file, payload, messageName.isEmpty() ? null : symbols.find(messageName, file.getPackage()));
     }
 
     @Override

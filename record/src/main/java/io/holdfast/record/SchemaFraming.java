@@ -1,11 +1,12 @@
-package io.holdfast.node.schema.format;
+package io.holdfast.record;
 
 import java.nio.ByteBuffer;
 
 /** How a key or value names its schema: a zero byte, the id in four big-endian bytes, and then the payload. No method moves a buffer. */
 public final class SchemaFraming {
+    public static final int HEADER_BYTES = 1 + Integer.BYTES;
+
     private static final byte MAGIC = 0;
-    private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     private SchemaFraming() {}
 
