@@ -83,6 +83,11 @@ public final class TypeComparison<T> {
         walk.leave();
     }
 
+    /** The failure of the open trial counts as one. */
+    public int problemCount() {
+        return problems.size() + (trialFailed ? 1 : 0);
+    }
+
     public void step(int count) {
         walk.step(count);
     }

@@ -1,8 +1,15 @@
 package io.holdfast.node.schema.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A schema and its references as one document of draft 2020-12, with only constraints and defaults. Each {@code $ref}
@@ -11,5 +18,32 @@ import java.util.Set;
  * @param targets of the objects with a {@code $ref}
  * @param patterns all regular expressions
  */
-record JsonBundle(
-        JsonNode document, JsonNode root, IdentityHashMap<JsonNode, JsonNode> targets, Set<String> patterns) {}
+record JsonBundle(JsonNode document, JsonNode root, IdentityHashMap<JsonNode, JsonNode> targets, Set<String> patterns) {
+    /** Follows a {@code $ref}. */
+    JsonNode target(JsonNode schema) {
+        return targets.getOrDefault(schema, schema);
+    }
+
+    /** The schema, and those that apply to the same value through references and combinations. */
+    List<JsonNode> withParts(JsonNode schema) {
+        List<JsonNode> all = new ArrayList<>(List.of(schema));
+        Set<JsonNode> seen = Sets.newIdentityHashSet();
+        for (int i = 0; i < all.size(); i++) {
+            JsonNode next = all.get(i);
+            Stream.concat(
+                            Stream.ofNullable(targets.get(next)),
+                            Stream.of("allOf", "anyOf", "oneOf")
+                                    .flatMap(keyword -> next.path(keyword).valueStream()))
+                    .filter(seen::add)
+                    .forEach(all::add);
+        }
+        return all;
+    }
+
+    /** For a schema that can refer to the parts of this document. */
+    JsonValidator validator(JsonNode schema) {
+        ObjectNode whole = JsonNodeFactory.instance.objectNode().set("$defs", document.get("$defs"));
+        whole.putArray("allOf").add(schema.isMissingNode() ? BooleanNode.TRUE : schema);
+        return new JsonValidator(whole);
+    }
+}

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.holdfast.node.schema.format.Incompatibility;
+import io.holdfast.node.schema.format.SchemaWalk;
 import io.holdfast.node.schema.format.TypeComparison;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,8 +19,7 @@ import java.util.Set;
 
 /**
  * Whether a reader's schema accepts all that a writer's does. This class takes references and combinations apart, until
- * two plain schemas remain. As in Confluent's registry, an {@code anyOf} cannot become a {@code oneOf}, and the branches
- * of a {@code oneOf} are assumed not to overlap. One thread.
+ * two plain schemas remain. As in Confluent's registry, an {@code anyOf} cannot become a {@code oneOf}. One thread.
  */
 final class JsonCompatibility {
     private static final List<String> UNIONS = List.of("anyOf", "oneOf");
@@ -32,11 +32,17 @@ final class JsonCompatibility {
     private final IdentityHashMap<JsonNode, Integer> lastMatches = new IdentityHashMap<>();
     private final JsonValueRules values = new JsonValueRules(comparison);
     private final JsonContentRules contents = new JsonContentRules(comparison, this::target);
+    private final JsonOverlaps overlaps;
 
-    private JsonCompatibility() {}
+    /** Whether the schemas that are compared are only parts of those for their value. */
+    private boolean isInParts;
+
+    private JsonCompatibility(JsonOverlaps overlaps) {
+        this.overlaps = overlaps;
+    }
 
     static List<Incompatibility> problems(JsonBundle reader, JsonBundle writer) {
-        JsonCompatibility rules = new JsonCompatibility();
+        JsonCompatibility rules = new JsonCompatibility(new JsonOverlaps(reader, writer));
         rules.targets.putAll(reader.targets());
         rules.targets.putAll(writer.targets());
         return rules.comparison.problems(reader.root(), writer.root());
@@ -50,6 +56,21 @@ final class JsonCompatibility {
         if (JsonContentRules.acceptsAll(reader) || JsonContentRules.acceptsNothing(writer)) {
             return;
         }
+        boolean isWhole = !isInParts;
+        int problemsBefore = comparison.problemCount();
+        isInParts = true;
+        compareParts(reader, writer);
+        isInParts = !isWhole;
+        if (isWhole && comparison.problemCount() == problemsBefore) {
+            overlaps.find(reader, writer)
+                    .ifPresent(value -> comparison.report(
+                            "",
+                            "the reader's oneOf refuses the writer's value " + SchemaWalk.shortened(value)
+                                    + ", which matches several branches"));
+        }
+    }
+
+    private void compareParts(JsonNode reader, JsonNode writer) {
         if (reader.has("$ref") || writer.has("$ref")) {
             comparison.compare("", target(reader), target(writer));
         } else if (isChoice(reader, "oneOf") && isChoice(writer, "anyOf")) {
@@ -69,7 +90,9 @@ final class JsonCompatibility {
             comparison.report("", "the reader accepts no value here");
         } else {
             values.compare(reader, writer);
+            isInParts = false;
             contents.compare(reader, writer, values.types(writer));
+            isInParts = true;
             compareConditions(reader, writer);
         }
     }

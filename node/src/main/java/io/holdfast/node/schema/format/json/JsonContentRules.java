@@ -2,6 +2,7 @@ package io.holdfast.node.schema.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.google.common.base.CharMatcher;
 import io.holdfast.node.schema.format.SchemaWalk;
 import io.holdfast.node.schema.format.TypeComparison;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.stream.Collectors;
 
 /** Compares what two plain schemas say about properties and items. A missing node accepts all values. One thread. */
 final class JsonContentRules {
+    private static final CharMatcher NAME_CHARACTERS = CharMatcher.noneOf("^$.*+?\\");
+
     private final TypeComparison<JsonNode> comparison;
     private final UnaryOperator<JsonNode> targets;
     private final JsonPatterns patterns = new JsonPatterns();
@@ -37,7 +40,11 @@ final class JsonContentRules {
             for (String name : keys(reader, writer, "properties")) {
                 compareProperty(name, reader, writer);
             }
+            int problemsBefore = comparison.problemCount();
             compareOtherProperties(reader, writer);
+            if (comparison.problemCount() == problemsBefore) {
+                compareExamplesOfPatterns(reader, writer);
+            }
         }
         if (writtenTypes.contains("array")) {
             compareItems(reader, writer);
@@ -108,7 +115,14 @@ final class JsonContentRules {
         return schemas.isEmpty() ? List.of(object.path("additionalProperties")) : schemas;
     }
 
-    /** Assumes that different patterns match different names. */
+    /** Finds patterns that match the same name, such as {@code ^a} and {@code ^ab}. */
+    private void compareExamplesOfPatterns(JsonNode reader, JsonNode writer) {
+        for (String pattern : keys(reader, writer, "patternProperties")) {
+            compareProperty(NAME_CHARACTERS.retainFrom(pattern), reader, writer);
+        }
+    }
+
+    /** Compares each pattern only with itself. */
     private void compareOtherProperties(JsonNode reader, JsonNode writer) {
         JsonNode read = reader.path("additionalProperties");
         JsonNode written = writer.path("additionalProperties");

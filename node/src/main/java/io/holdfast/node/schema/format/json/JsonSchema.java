@@ -23,7 +23,7 @@ public final class JsonSchema implements ParsedSchema {
     private JsonSchema(String text, JsonBundle bundle) {
         this.text = text;
         this.bundle = bundle;
-        this.validator = Suppliers.memoize(() -> new JsonValidator(bundle));
+        this.validator = Suppliers.memoize(() -> new JsonValidator(bundle.document()));
     }
 
     /** The map has the names and texts of all direct and indirect references, dependencies first. */

@@ -19,7 +19,8 @@ final class JsonValidator {
     private final com.networknt.schema.Schema schema;
     private JsonPatterns patterns = new JsonPatterns();
 
-    JsonValidator(JsonBundle bundle) {
+    /** @param document of a {@link JsonBundle} */
+    JsonValidator(JsonNode document) {
         SchemaRegistryConfig config = SchemaRegistryConfig.builder()
                 .locale(Locale.ENGLISH)
                 .preloadSchema(false)
@@ -29,7 +30,7 @@ final class JsonValidator {
                         Dialects.getDraft202012(),
                         registry -> registry.schemaRegistryConfig(config)
                                 .schemaLoader(loader -> loader.allow(address -> false)))
-                .getSchema(bundle.document());
+                .getSchema(document);
     }
 
     private boolean isFound(String pattern, String text) {
@@ -55,6 +56,16 @@ final class JsonValidator {
                     .map(JsonValidator::describe)
                     .distinct()
                     .collect(Collectors.joining("; ")));
+        }
+    }
+
+    /** False also if the check exceeds a limit. */
+    boolean accepts(JsonNode value) {
+        try {
+            validate(value);
+            return true;
+        } catch (SchemaException e) {
+            return false;
         }
     }
 

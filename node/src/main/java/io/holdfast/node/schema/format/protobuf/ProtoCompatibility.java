@@ -99,8 +99,13 @@ final class ProtoCompatibility {
         List<FieldDescriptor> written = oneof.getFields().stream()
                 .flatMap(field -> Stream.ofNullable(writer.findFieldByNumber(field.getNumber())))
                 .toList();
+        String first = written.stream()
+                .map(ProtoCompatibility::oneofOf)
+                .filter(name -> !name.isEmpty())
+                .findFirst()
+                .orElse("");
         for (FieldDescriptor field : written) {
-            if (written.size() > 1 && oneofOf(field).isEmpty()) {
+            if (written.size() > 1 && (first.isEmpty() || !oneofOf(field).equals(first))) {
                 report(
                         field,
                         "the writer can set this field together with another of the reader's oneof " + oneof.getName());
@@ -119,6 +124,8 @@ final class ProtoCompatibility {
             String writer = ProtoPrinter.label(written);
             if (!reader.isEmpty() && !writer.isEmpty() && !reader.equals(writer)) {
                 report(read, differs("label", reader, writer));
+            } else if (written.isPacked() && !read.isRepeated()) {
+                report(read, "the writer packs repeated values, which the reader's single field skips");
             }
         }
     }

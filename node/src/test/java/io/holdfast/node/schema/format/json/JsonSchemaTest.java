@@ -3,6 +3,7 @@ package io.holdfast.node.schema.format.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.ParsedSchema;
@@ -12,11 +13,16 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonSchemaTest {
     private static final String DRAFT_4 = "'$schema':'http://json-schema.org/draft-04/schema#',";
@@ -88,6 +94,72 @@ class JsonSchemaTest {
         narrows(any, any.replace("anyOf", "oneOf"), "", "several branches");
         same(nested, nested);
         same("{'anyOf':[{'type':'null'}]}", "{'oneOf':[{'type':'null'}]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'anyOf':[{'type':'integer'},{'type':'number'}]} | {'oneOf':[{'type':'integer'},{'type':'number'}]} | value 0,
+            {'type':'integer'} | {'oneOf':[{'type':'integer'},{'type':'number'}]} | value 0,
+            {'oneOf':[{'maxLength':2,'type':'string'}]} | {'oneOf':[{'maxLength':2},{'minLength':2}]} | value "aa",
+            {'oneOf':[{'enum':[1]},{'enum':[2]}]} | {'oneOf':[{'enum':[1,2]},{'enum':[2]}]} | value 2,
+            {'items':{'const':1}} | {'items':{'anyOf':[false,{'oneOf':[{'const':1},{'minimum':1}]}]}} | value 1,
+            {'type':'object','required':['a']} | {'oneOf':[{'required':['a']},{'type':'object'}]} | value {"a":null},
+            {'patternProperties':{'^ab':true},'additionalProperties':false} | {'patternProperties':{'^a':{'type':'null'}}} | open content
+            """)
+    void shouldFindAValueThatOverlappingPartsRefuse(String writer, String reader, String reason) {
+        assertThat(parse(reader).problemsReading(parse(writer)))
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.reason()).contains(reason));
+    }
+
+    @Test
+    void shouldAcceptANewBranchForOtherObjects() {
+        String sale = "{'type':'object','required':['price']}";
+
+        assertThat(parse("{'oneOf':[" + sale + ",{'type':'object','required':['reason']}]}")
+                        .problemsReading(parse("{'oneOf':[" + sale + "]}")))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldAcceptNoCombinationThatRefusesAValueOfTheWriter() {
+        List<String> plain = List.of(
+                "{}",
+                "{'type':'integer'}",
+                "{'type':'number','minimum':2}",
+                "{'maximum':2}",
+                "{'enum':[2,'a']}",
+                "{'type':['string','null'],'maxLength':1}",
+                "{'type':'array','items':{'type':'null'}}",
+                "{'type':'object','required':['a']," + WITH_A + "}");
+        List<String> texts = new ArrayList<>(plain);
+        for (int i = 0; i < plain.size(); i++) {
+            texts.add("{'not':" + plain.get(i) + "}");
+            for (String other : plain.subList(0, i)) {
+                for (String keyword : List.of("allOf", "anyOf", "oneOf")) {
+                    texts.add("{'" + keyword + "':[" + plain.get(i) + "," + other + "]}");
+                }
+            }
+        }
+        List<ParsedSchema> schemas = texts.stream().map(JsonSchemaTest::parse).toList();
+        List<List<String>> valid = schemas.stream()
+                .map(schema -> Stream.of(
+                                "null true 0 0.5 2 2.5 3 '' 'a' 'ab' [] [null] [1] {} {'a':'b'} {'a':1}".split(" "))
+                        .filter(value -> catchThrowable(() -> schema.encode(json(value), "")) == null)
+                        .toList())
+                .toList();
+
+        List<String> wrong = new ArrayList<>();
+        for (int reader = 0; reader < texts.size(); reader++) {
+            for (int writer = 0; writer < texts.size(); writer++) {
+                boolean isAccepted =
+                        schemas.get(reader).problemsReading(schemas.get(writer)).isEmpty();
+                if (isAccepted ? !valid.get(reader).containsAll(valid.get(writer)) : reader == writer) {
+                    wrong.add(texts.get(reader) + " reads " + texts.get(writer));
+                }
+            }
+        }
+        assertThat(wrong).isEmpty();
     }
 
     @Test

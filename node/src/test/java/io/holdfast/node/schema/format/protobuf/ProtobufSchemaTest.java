@@ -143,6 +143,8 @@ class ProtobufSchemaTest {
             map<int32, A> a = 1; | map<int32, bool> a = 1; | A.AEntry.value | bool
             oneof o { A a = 1; A b = 2; } | oneof o { A a = 1; } | A.b | oneof o lacks
             oneof o { A a = 1; } A b = 2; | oneof o { A a = 1; A b = 2; } | A.b | together
+            oneof p { A a = 1; } oneof q { A b = 2; } | oneof o { A a = 1; A b = 2; } | A.b | together
+            repeated int32 a = 1; | int32 a = 1; | A.a | packs
             """)
     void shouldCompareMessages(String writer, String reader, String field, String reason) {
         List<Incompatibility> problems =
@@ -198,6 +200,22 @@ class ProtobufSchemaTest {
 
         refused(() -> proto3("message A {" + map + nested + "}").decode(second), "A.B or A.C");
         assertThat(proto3("message A {" + nested + map + "}").decode(second)).isEqualTo("{\"owed\":5}");
+        assertThat(proto3("message A {" + map + nested + "}").decode(second, "A.B"))
+                .isEqualTo("{\"paid\":5}");
+        assertThat(proto3("message A {" + map + nested + "}").decode(second, "A.C"))
+                .isEqualTo("{\"owed\":5}");
+    }
+
+    @Test
+    void shouldNotTakeAMessageWithAnUnknownFieldForItsNeighbour() {
+        ParsedSchema schema = proto3(
+                "message A { map<string, string> m = 1; message B { string b = 1; } message C { int32 c = 2; } }");
+        ByteBuffer forwarded = ByteBuffer.wrap(new byte[] {4, 0, 2, 16, 9});
+
+        refused(() -> schema.decode(forwarded), "A.B or A.C");
+        assertThat(schema.decode(forwarded, "A.C")).isEqualTo("{\"c\":9}");
+        assertThat(schema.decode(ByteBuffer.wrap(schema.encode("{\"b\":\"x\"}", "A.B"))))
+                .isEqualTo("{\"b\":\"x\"}");
     }
 
     @Test
