@@ -84,7 +84,8 @@ final class InputOptions {
                     "--input csv cannot be combined with --key-separator, --id-separator or --delete: see --key-column");
         }
         if (input != Input.csv && csv.isUsed()) {
-            throw new ParameterException(command, "--key-column, --columns and --csv-separator need --input csv");
+            throw new ParameterException(
+                    command, "--decimal-mark, --key-column, --columns and --csv-separator need --input csv");
         }
         if (key != null && csv.hasKeyColumn()) {
             throw new ParameterException(command, "give --key or --key-column, not both");

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Schemas and typed records on the command line. */
 class SchemaCommandsTest {
@@ -121,6 +123,62 @@ class SchemaCommandsTest {
         assertThat(output("", "queue poll lines workers --decode --wait 30s")).contains("\"value_json\":" + ITEM);
         assertThat(output("", "consume lines")).startsWith("\0");
         assertThat(output("", "consume lines -o json")).doesNotContain("value_json");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            avro | {"type":"record","name":"R","fields":[{"name":"id","type":"int"},{"name":"code","type":"string"},\
+            {"name":"price","type":["null","double"]},{"name":"paid","type":"boolean"},{"name":"tags","type":{"type":"array","items":"int"}}]} | "price":null,
+            json | {"allOf":[{"$ref":"#/$defs/r"}],"$defs":{"r":{"properties":{"id":{"type":"integer"},"code":{"type":"string"},\
+            "price":{"oneOf":[{"type":"null"},{"type":"number"}]},"paid":{"type":"boolean"},"tags":{"type":"array"}}}}} | "price":null,
+            protobuf | syntax = "proto3"; message R { int32 id = 1; string code = 2; optional double price = 3; bool paid = 4; repeated int32 tags = 5; } | ''
+            """)
+    void shouldGiveCellsTheTypesOfTheSchema(String format, String schema, String noPrice) {
+        String topic = "csv-" + format;
+        client.topics().create(topic, 1, 1);
+        output(schema, "schema register " + topic + " - --format " + format);
+
+        output(
+                "id;code;price;paid;tags\r\n 1 ;007;1.234,5;TRUE;[1,2]\r\n2.0;;;no;[]\r\n",
+                "produce " + topic + " -i csv --schema " + topic);
+
+        assertThat(output("", "consume " + topic + " --decode").lines())
+                .containsExactly(
+                        "{\"id\":1,\"code\":\"007\",\"price\":1234.5,\"paid\":true,\"tags\":[1,2]}",
+                        "{\"id\":2,\"code\":\"\"," + noPrice + "\"paid\":false,\"tags\":[]}");
+    }
+
+    @Test
+    void shouldNotGuessTheMeaningOfACell() {
+        client.topics().create("cells", 1, 1);
+        output(
+                "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"},"
+                        + "{\"name\":\"day\",\"type\":{\"type\":\"int\",\"logicalType\":\"date\"}}]}",
+                "schema register cells-value - --format avro");
+        output("syntax = \"proto3\"; message K { int32 id = 1; }", "schema register cells-key - --format protobuf");
+        String produce = "produce cells -i csv --schema cells-value --key-column id --key-schema cells-key";
+
+        assertThat(error(
+                        1,
+                        "id;day\n1.234;2024-02-01\n1,2E+15;2024-02-01\n1;01/02/2024\n1;45323\nx;2024-02-01",
+                        produce))
+                .contains("5 records failed", "can be 1.234 or 1234", "with all digits", "01/02/2024", "45323");
+        output("id;day\n1.234;1.2.2024", produce + " --decimal-mark comma");
+
+        assertThat(output("", "consume cells -o json --decode"))
+                .contains("\"key_json\":{\"id\":1234}", "\"value_json\":{\"id\":1234,\"day\":\"2024-02-01\"}");
+    }
+
+    @Test
+    void shouldDecodeANestedMessageAsTheUserSays() {
+        client.topics().create("nested", 1, 1);
+        output(
+                "syntax = \"proto3\"; message A { map<int32, int32> m = 1; message B { int32 paid = 1; } message C { int32 owed = 1; } }",
+                "schema register nested-value - --format protobuf");
+        output("{\"paid\": 5}", "produce nested --schema nested-value --schema-message A.B");
+
+        assertThat(error(0, "", "consume nested --decode")).contains("A.B or A.C", "--decode-as");
+        assertThat(output("", "consume nested --decode-as A.B")).isEqualTo("{\"paid\":5}\n");
     }
 
     @Test

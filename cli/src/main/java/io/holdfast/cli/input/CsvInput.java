@@ -3,22 +3,26 @@ package io.holdfast.cli.input;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.CharMatcher;
 import io.holdfast.cli.input.CsvRows.Row;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.text.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** CSV. The value of a record is a JSON object with the cells of a row, each as the text that was typed. */
+/** CSV. The value of a record is a JSON object with the cells of a row, each as the text that was typed, or with the type of its field in the schema. */
 public final class CsvInput implements RecordInput {
     private static final CharMatcher AROUND_NAMES = CharMatcher.whitespace().or(CharMatcher.is('\uFEFF'));
     private static final CharMatcher SEPARATORS = CharMatcher.anyOf(CsvRows.USUAL_SEPARATORS);
@@ -33,6 +37,10 @@ public final class CsvInput implements RecordInput {
     private final List<String> names;
     /** Negative without one. */
     private final int keyColumn;
+
+    private final CsvCells typed;
+    /** Of each column. */
+    private final List<Set<FieldKind>> kinds;
 
     private boolean hasWarned;
 
@@ -62,6 +70,11 @@ public final class CsvInput implements RecordInput {
             checkHasNoTitle();
         }
         keyColumn = options.keyColumn == null || names.isEmpty() ? -1 : column(names, options.keyColumn);
+        typed = new CsvCells(options.decimalMark, rows.separator());
+        InputEncoder schema = to.encoders().value();
+        kinds = names.stream()
+                .map(column -> schema == null ? Set.of(FieldKind.TEXT) : schema.kinds(column))
+                .toList();
     }
 
     /** Empty if the input has no rows. */
@@ -172,19 +185,43 @@ public final class CsvInput implements RecordInput {
         ObjectNode value = JsonNodeFactory.instance.objectNode();
         for (int i = 0; i < cells.size(); i++) {
             if (hasName(i)) {
-                value.put(names.get(i), cells.get(i));
+                String column = names.get(i);
+                typed.value(column, cells.get(i), kinds.get(i)).ifPresent(one -> value.set(column, one));
             } else if (!cells.get(i).isEmpty()) {
                 throw new IllegalArgumentException(
                         "column " + (i + 1) + " has a value, but its name in the header is empty");
             }
         }
-        String recordKey = keyColumn < 0 ? key : cells.get(keyColumn);
         if (keyColumn >= 0 && cells.get(keyColumn).isEmpty()) {
             throw new IllegalArgumentException("its key column '" + names.get(keyColumn) + "' is empty");
         }
+        String recordKey = keyColumn < 0 ? key : key(names.get(keyColumn), cells.get(keyColumn));
         return to.record(
                 recordKey == null ? null : recordKey.getBytes(UTF_8),
                 value.toString().getBytes(UTF_8));
+    }
+
+    /** With a schema, a cell that is no key in JSON is the key itself, or its only field. */
+    private String key(String column, String cell) {
+        InputEncoder schema = to.encoders().key();
+        if (schema == null || isKey(schema, cell)) {
+            return cell;
+        }
+        Set<FieldKind> whole = schema.kinds(null);
+        boolean isField =
+                whole.contains(FieldKind.STRUCTURE) && !whole.contains(FieldKind.TEXT) && !cell.startsWith("{");
+        JsonNode value = typed.value(column, cell, isField ? schema.kinds(column) : whole)
+                .orElse(TextNode.valueOf(cell));
+        return (isField ? JsonNodeFactory.instance.objectNode().<JsonNode>set(column, value) : value).toString();
+    }
+
+    private static boolean isKey(InputEncoder schema, String json) {
+        try {
+            schema.encode(json);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private void checkShape(List<String> cells) {

@@ -32,8 +32,20 @@ public final class CsvOptions {
     @Nullable
     Character separator;
 
+    @Option(
+            names = "--decimal-mark",
+            paramLabel = "MARK",
+            description = "For csv with a schema: point or comma. Default: either, unless a number has two readings.")
+    @Nullable
+    DecimalMark decimalMark;
+
+    enum DecimalMark {
+        point,
+        comma
+    }
+
     public boolean isUsed() {
-        return keyColumn != null || columns != null || separator != null;
+        return keyColumn != null || columns != null || separator != null || decimalMark != null;
     }
 
     public boolean hasKeyColumn() {

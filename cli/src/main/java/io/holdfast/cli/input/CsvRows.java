@@ -176,6 +176,10 @@ final class CsvRows {
         }
     }
 
+    char separator() {
+        return columnSeparator;
+    }
+
     /** False if no separator was given, and the first row has none. */
     boolean knowsSeparator() {
         return knowsSeparator;

@@ -5,16 +5,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.record.SchemaFraming;
 import java.nio.ByteBuffer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the keys and values of an input from JSON to typed bytes. An encoder is null if its part has no schema. It throws {@link
- * IllegalArgumentException} for JSON that does not match.
+ * Converts the keys and values of an input from JSON to typed bytes. An encoder is null if its part has no schema.
  */
 public record InputEncoders(
-        @Nullable Function<String, byte[]> key, @Nullable Function<String, byte[]> value) {
+        @Nullable InputEncoder key, @Nullable InputEncoder value) {
     static final InputEncoders NONE = new InputEncoders(null, null);
+
+    boolean encodesKeys() {
+        return key != null;
+    }
+
+    boolean encodesValues() {
+        return value != null;
+    }
 
     /** If one record of a line does not match, the whole line fails. */
     public RecordInput encode(RecordInput input) {
@@ -44,7 +50,7 @@ public record InputEncoders(
                 record.timestampMs());
     }
 
-    private static byte @Nullable [] encodePart(byte @Nullable [] json, @Nullable Function<String, byte[]> encoder) {
+    private static byte @Nullable [] encodePart(byte @Nullable [] json, @Nullable InputEncoder encoder) {
         if (json == null || encoder == null) {
             return json;
         }
@@ -52,6 +58,6 @@ public record InputEncoders(
             throw new IllegalArgumentException("it is encoded already: name no schema, or consume with --decode");
         }
         InputLines.checkText(json);
-        return encoder.apply(new String(json, UTF_8));
+        return encoder.encode(new String(json, UTF_8));
     }
 }

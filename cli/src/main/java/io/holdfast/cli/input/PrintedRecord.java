@@ -36,8 +36,8 @@ final class PrintedRecord {
         record.remove(IGNORED);
         renameBytes(record, "key");
         renameBytes(record, "value");
-        takeDecoded(record, "key", encoders.key() != null);
-        takeDecoded(record, "value", encoders.value() != null);
+        takeDecoded(record, "key", encoders.encodesKeys());
+        takeDecoded(record, "value", encoders.encodesValues());
         if (record.hasNonNull("headers")) {
             headers(record.path("headers"));
         }

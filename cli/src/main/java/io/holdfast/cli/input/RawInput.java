@@ -41,7 +41,7 @@ public final class RawInput implements RecordInput {
     /** @param name of the input, for messages */
     public RawInput(InputStream in, String name, LineForm form, InputDestination to, Consumer<String> warnings)
             throws IOException {
-        isText = form.delete() || to.encoders().value() != null;
+        isText = form.delete() || to.encoders().encodesValues();
         // Separators are not part of the record.
         lines = new InputLines(
                 isText ? TextEncoding.asUtf8(in, name) : in,

@@ -1,11 +1,14 @@
 package io.holdfast.cli.schema;
 
 import io.holdfast.cli.Arguments;
+import io.holdfast.cli.input.InputEncoder;
 import io.holdfast.cli.input.InputEncoders;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.SchemaAdmin;
 import io.holdfast.client.SchemaFormat;
-import java.util.function.Function;
+import io.holdfast.node.schema.format.FieldKind;
+import io.holdfast.node.schema.format.SchemaException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -60,7 +63,7 @@ public final class EncodeOptions {
                 encoder(client, "--schema", valueSubject, valueVersion, valueMessage));
     }
 
-    private static @Nullable Function<String, byte[]> encoder(
+    private static @Nullable InputEncoder encoder(
             HoldfastClient client, String option, @Nullable String subject, @Nullable Integer version, String message) {
         if (subject == null) {
             if (version != null || !message.isEmpty()) {
@@ -73,6 +76,22 @@ public final class EncodeOptions {
         if (!message.isEmpty() && schema.version().definition().format() != SchemaFormat.PROTOBUF) {
             throw new IllegalArgumentException("leave out " + option + "-message: " + subject + " is not in Protobuf");
         }
-        return json -> schema.encode(json, message);
+        return new Encoder(schema, message);
+    }
+
+    private record Encoder(LocalSchema schema, String message) implements InputEncoder {
+        @Override
+        public byte[] encode(String json) {
+            return schema.encode(json, message);
+        }
+
+        @Override
+        public Set<FieldKind> kinds(@Nullable String field) {
+            try {
+                return schema.parsed().kinds(field, message);
+            } catch (SchemaException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
     }
 }

@@ -2,6 +2,8 @@ package io.holdfast.node.schema.format;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A valid schema with its references. Immutable; any thread. Methods throw {@link SchemaException} for bad input. */
 public interface ParsedSchema {
@@ -44,4 +46,13 @@ public interface ParsedSchema {
      * @param messageName chooses among the messages of a Protobuf schema. Empty for the first one, and for other formats
      */
     byte[] encode(String json, String messageName);
+
+    /**
+     * What {@link #encode} takes for a field at the top level. Empty for an unknown field.
+     *
+     * @param field null for the whole record
+     */
+    default Set<FieldKind> kinds(@Nullable String field, String messageName) {
+        return Set.of();
+    }
 }

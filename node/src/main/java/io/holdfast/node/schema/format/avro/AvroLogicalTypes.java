@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -21,6 +22,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.avro.LogicalType;
@@ -149,6 +151,18 @@ final class AvroLogicalTypes {
 
     static JsonNode bytes(byte[] bytes) {
         return TextNode.valueOf(new String(bytes, ISO_8859_1));
+    }
+
+    /** Absent without a readable form. A number for a date is more likely a spreadsheet's, which begins in 1900. */
+    static Optional<Set<FieldKind>> kinds(Schema type) {
+        return switch (form(type)) {
+            case PLAIN -> Optional.empty();
+            case DECIMAL -> Optional.of(Set.of(FieldKind.NUMBER));
+            case UUID -> Optional.of(Set.of());
+            case DATE -> Optional.of(Set.of(FieldKind.DATE));
+            case TIME -> Optional.of(Set.of(FieldKind.INTEGER));
+            case TIMESTAMP, LOCAL_TIMESTAMP -> Optional.of(Set.of(FieldKind.TIMESTAMP, FieldKind.INTEGER));
+        };
     }
 
     /** Describes the readable form, if the type has one. */

@@ -3,6 +3,7 @@ package io.holdfast.node.schema.format.avro;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -43,6 +44,19 @@ enum AvroNotation {
             case MAP, RECORD -> raw.isObject();
             case UNION -> true;
         };
+    }
+
+    /** Of {@link #READABLE}, for a type that is no union. */
+    static Set<FieldKind> kinds(Schema type) {
+        return AvroLogicalTypes.kinds(type).orElseGet(() -> switch (type.getType()) {
+            case NULL -> Set.of(FieldKind.NULL);
+            case BOOLEAN -> Set.of(FieldKind.BOOLEAN);
+            case INT, LONG -> Set.of(FieldKind.INTEGER);
+            case FLOAT, DOUBLE -> Set.of(FieldKind.NUMBER);
+            case STRING, BYTES -> Set.of(FieldKind.TEXT);
+            case ARRAY, MAP, RECORD -> Set.of(FieldKind.STRUCTURE);
+            case FIXED, ENUM, UNION -> Set.of();
+        });
     }
 
     private static boolean isBytes(JsonNode raw) {

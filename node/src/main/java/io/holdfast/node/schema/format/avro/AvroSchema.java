@@ -2,6 +2,7 @@ package io.holdfast.node.schema.format.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
+import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.ParsedSchema;
@@ -12,8 +13,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
+import org.jspecify.annotations.Nullable;
 
 /** An Avro schema. Its text is the one that Avro's Java library prints, with referenced types as names. */
 public final class AvroSchema implements ParsedSchema {
@@ -109,5 +114,26 @@ public final class AvroSchema implements ParsedSchema {
     @Override
     public byte[] encode(String json, String messageName) {
         return new AvroEncoder(new SchemaWalk("the record")).encode(types.root(), JsonText.readRecord(json));
+    }
+
+    @Override
+    public Set<FieldKind> kinds(@Nullable String field, String messageName) {
+        return branches(types.root())
+                .flatMap(root -> field == null ? Stream.of(root) : member(root, field))
+                .flatMap(AvroSchema::branches)
+                .flatMap(type -> AvroNotation.kinds(type).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<Schema> branches(Schema type) {
+        return type.isUnion() ? type.getTypes().stream() : Stream.of(type);
+    }
+
+    private static Stream<Schema> member(Schema type, String name) {
+        return switch (type.getType()) {
+            case RECORD -> Stream.ofNullable(type.getField(name)).map(Schema.Field::schema);
+            case MAP -> Stream.of(type.getValueType());
+            default -> Stream.empty();
+        };
     }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.google.common.base.CharMatcher;
 import io.holdfast.node.schema.format.SchemaWalk;
 import io.holdfast.node.schema.format.TypeComparison;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -102,17 +101,8 @@ final class JsonContentRules {
     }
 
     private List<JsonNode> schemasOf(String name, JsonNode object) {
-        List<JsonNode> schemas = new ArrayList<>();
-        if (object.path("properties").has(name)) {
-            schemas.add(object.get("properties").get(name));
-        }
-        object.path("patternProperties").forEachEntry((pattern, schema) -> {
-            comparison.step(1);
-            if (patterns.isFound(pattern, name)) {
-                schemas.add(schema);
-            }
-        });
-        return schemas.isEmpty() ? List.of(object.path("additionalProperties")) : schemas;
+        comparison.step(object.path("patternProperties").size());
+        return patterns.schemasOf(name, object);
     }
 
     /** Finds patterns that match the same name, such as {@code ^a} and {@code ^ab}. */

@@ -1,10 +1,13 @@
 package io.holdfast.node.schema.format.json;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.regex.RegularExpressions;
 import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.node.schema.format.SchemaWalk;
 import io.holdfast.text.BoundedRegex;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -29,6 +32,20 @@ final class JsonPatterns {
                 () -> compiled.computeIfAbsent(
                                 pattern, unused -> new BoundedRegex(forJava(pattern), () -> tooComplex(pattern)))
                         .isFoundIn(text));
+    }
+
+    /** The schemas that a plain schema has for a property. A missing node accepts all values. */
+    List<JsonNode> schemasOf(String name, JsonNode object) {
+        List<JsonNode> schemas = new ArrayList<>();
+        if (object.path("properties").has(name)) {
+            schemas.add(object.get("properties").get(name));
+        }
+        object.path("patternProperties").forEachEntry((pattern, schema) -> {
+            if (isFound(pattern, name)) {
+                schemas.add(schema);
+            }
+        });
+        return schemas.isEmpty() ? List.of(object.path("additionalProperties")) : schemas;
     }
 
     private static String forJava(String pattern) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
+import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.ParsedSchema;
@@ -12,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A JSON Schema. Its text is the source without white space; the order of the keys stays. */
 public final class JsonSchema implements ParsedSchema {
@@ -84,5 +87,10 @@ public final class JsonSchema implements ParsedSchema {
             throw new SchemaException("a string in the record has half of a surrogate pair");
         }
         return line.getBytes(UTF_8);
+    }
+
+    @Override
+    public Set<FieldKind> kinds(@Nullable String field, String messageName) {
+        return new JsonKinds(bundle).of(field);
     }
 }

@@ -52,7 +52,7 @@ final class JsonValueRules {
         return declared;
     }
 
-    private static String typeOf(JsonNode value) {
+    static String typeOf(JsonNode value) {
         return value.canConvertToExactIntegral()
                 ? "integer"
                 : value.getNodeType().name().toLowerCase(Locale.ROOT);

@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
+import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.node.schema.format.SchemaLimits;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -162,6 +164,29 @@ final class ProtoRecords {
         } catch (IOException | RuntimeException e) {
             throw new SchemaException("the JSON does not match " + type.getFullName() + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Only one field of a oneof can be set, so its empty text must stand for none. */
+    static Set<FieldKind> kinds(FieldDescriptor field) {
+        if (field.isRepeated()) {
+            return Set.of(FieldKind.STRUCTURE);
+        }
+        return switch (field.getJavaType()) {
+            case BOOLEAN -> Set.of(FieldKind.BOOLEAN);
+            case INT, LONG -> Set.of(FieldKind.INTEGER);
+            case FLOAT, DOUBLE -> Set.of(FieldKind.NUMBER);
+            case STRING, BYTE_STRING -> field.getRealContainingOneof() == null ? Set.of(FieldKind.TEXT) : Set.of();
+            case ENUM -> Set.of();
+            case MESSAGE -> kinds(field.getMessageType());
+        };
+    }
+
+    private static Set<FieldKind> kinds(Descriptor type) {
+        return switch (type.getFile().getName()) {
+            case "google/protobuf/wrappers.proto" -> kinds(type.getFields().get(0));
+            case "google/protobuf/timestamp.proto" -> Set.of(FieldKind.TIMESTAMP);
+            default -> Set.of(FieldKind.STRUCTURE);
+        };
     }
 
     private static void writeIndexes(Descriptor type, CodedOutputStream out) throws IOException {

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.ParsedSchema;
 import io.holdfast.node.schema.format.SchemaException;
@@ -15,6 +16,8 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A .proto file with its imports. Its text is printed from its descriptor, so both forms have one identity. */
 public final class ProtobufSchema implements ParsedSchema {
@@ -103,13 +106,29 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public byte[] encode(String json, String messageName) {
+        return ProtoRecords.encode(message(messageName), json);
+    }
+
+    @Override
+    public Set<FieldKind> kinds(@Nullable String field, String messageName) {
+        return field == null
+                ? Set.of(FieldKind.STRUCTURE)
+                : message(messageName).getFields().stream()
+                        .filter(one ->
+                                one.getName().equals(field) || one.getJsonName().equals(field))
+                        .findFirst()
+                        .map(ProtoRecords::kinds)
+                        .orElse(Set.of());
+    }
+
+    private Descriptor message(String messageName) {
         if (messageName.isEmpty() && file.getMessageTypes().isEmpty()) {
             throw new SchemaException("the schema has no message");
         }
         GenericDescriptor found =
                 messageName.isEmpty() ? file.getMessageTypes().get(0) : symbols.find(messageName, file.getPackage());
         if (found instanceof Descriptor message && message.getFile().equals(file)) {
-            return ProtoRecords.encode(message, json);
+            return message;
         }
         throw new SchemaException("the schema has no message " + messageName + "; it has "
                 + file.getMessageTypes().stream().map(Descriptor::getName).toList());
