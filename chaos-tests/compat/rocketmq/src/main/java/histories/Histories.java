@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Runs histories side by side, with restarts of the server between their parts. The arguments are a seed, a count and a folder. */
+/** Runs histories side by side, with restarts of the server between their parts. For the arguments, see comparison.sh. */
 public final class Histories {
     private static final int RESTARTS = 2;
     private static final ExecutorService THREADS = Executors.newFixedThreadPool(8);
@@ -21,7 +21,11 @@ public final class Histories {
     public static void main(String[] arguments) {
         int status = 1;
         try {
-            run(Long.parseLong(arguments[0]), Integer.parseInt(arguments[1]), Path.of(arguments[2]));
+            run(
+                    Long.parseLong(arguments[0]),
+                    Integer.parseInt(arguments[1]),
+                    Path.of(arguments[2]),
+                    Path.of(arguments[3]));
             status = 0;
         } catch (Exception e) {
             e.printStackTrace();
@@ -30,7 +34,7 @@ public final class Histories {
         }
     }
 
-    private static void run(long seed, int count, Path folder) throws Exception {
+    private static void run(long seed, int count, Path transcript, Path restart) throws Exception {
         List<History> histories = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             histories.add(new History(seed + i));
@@ -38,8 +42,8 @@ public final class Histories {
         inEach(histories, History::takeSteps);
         for (int i = 0; i < RESTARTS; i++) {
             inEach(histories, History::awaitDecisions);
-            Path request = Files.createFile(folder.resolve("restart"));
-            while (Files.exists(request)) {
+            Files.createFile(restart);
+            while (Files.exists(restart)) {
                 Thread.sleep(200);
             }
             inEach(histories, History::afterRestart);
@@ -48,7 +52,7 @@ public final class Histories {
         histories.forEach(History::answerQuestions);
         inEach(histories, History::finish);
         Files.write(
-                folder.resolve("results.txt"),
+                transcript,
                 histories.stream()
                         .flatMap(history -> history.results().stream())
                         .toList());
