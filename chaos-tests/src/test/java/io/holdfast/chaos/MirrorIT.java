@@ -11,6 +11,7 @@ import io.holdfast.client.Binding;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroup;
+import io.holdfast.client.ConsumerGroupAdmin;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.Credentials;
 import io.holdfast.client.DeadLetters;
@@ -46,6 +47,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -613,6 +616,74 @@ class MirrorIT {
         second.promote(first, "partner");
 
         assertThat(to.bindings("/")).contains(shared).doesNotContain(removed);
+    }
+
+    @Test
+    void shouldFollowDeclarationsThatTheSourceHasChangedOrDeleted() throws Exception {
+        ExchangeAdmin from = first.client().exchanges();
+        ExchangeAdmin to = second.client().exchanges();
+        first.client().topics().create("changing", 1, 1);
+        first.send("changing", "a");
+        List<Binding> bindings = List.of(
+                Binding.toExchange("front", "retyped", ""),
+                Binding.toQueue("retyped", "changing", "eu.#"),
+                Binding.toQueue("dropped", "changing", ""));
+        List.of("front", "retyped", "dropped", "unbound")
+                .forEach(name -> from.declare(Exchange.of(name, Exchange.Type.FANOUT)));
+        from.declare(QueueDeclaration.of("changing"));
+        bindings.forEach(from::bind);
+        try (var mirror = second.mirror(first, "changing")) {
+            await("the bindings", PATIENCE, () -> to.bindings("/").containsAll(bindings));
+        }
+        List.of("retyped", "dropped", "unbound").forEach(name -> from.deleteExchange("/", name, false));
+        List.of("retyped", "unbound").forEach(name -> from.declare(Exchange.of(name, Exchange.Type.TOPIC)));
+        from.deleteQueue("/", "changing", false, false);
+        QueueDeclaration queue = from.declare(
+                        QueueDeclaration.of("changing").withArguments(Map.of("x-message-ttl", 3_600_000L)))
+                .declaration();
+        bindings.subList(0, 2).forEach(from::bind);
+        to.declare(Exchange.of("of-the-target", Exchange.Type.FANOUT));
+
+        second.promote(first, "changing");
+
+        assertThat(to.exchanges("/"))
+                .contains(from.exchange("/", "retyped"), from.exchange("/", "unbound"))
+                .map(Exchange::name)
+                .contains("of-the-target")
+                .doesNotContain("dropped");
+        assertThat(to.queue("/", "changing").declaration()).isEqualTo(queue);
+        assertThat(to.bindings("/")).containsAll(bindings.subList(0, 2));
+        assertThat(second.values("changing")).containsExactly("a");
+    }
+
+    @Test
+    void shouldFollowConsumerGroupsThatTheSourceHasDeletedAndKeepItsOwn() throws Exception {
+        ConsumerGroupAdmin from = first.client().consumerGroups();
+        ConsumerGroupAdmin to = second.client().consumerGroups();
+        ConsumerGroupConfig config = ConsumerGroupConfig.builder().build();
+        first.client().topics().create("regrouped", 2, 1);
+        List<SeekTarget> both = List.of(
+                new SeekTarget("regrouped", 0, Position.offset(0)), new SeekTarget("regrouped", 1, Position.offset(0)));
+        for (String group : List.of("re-gone", "re-again")) {
+            from.create(group, config);
+            from.seek(group, both);
+        }
+        Supplier<Map<String, Integer>> offsets = () -> second.client().mirrors().offsets().stream()
+                .filter(one -> one.group().name().startsWith("re-"))
+                .collect(Collectors.toMap(
+                        one -> one.group().name(), one -> one.committed().size()));
+        try (var mirror = second.mirror(first, "regrouped")) {
+            await("the offsets", PATIENCE, () -> offsets.get().equals(Map.of("re-gone", 2, "re-again", 2)));
+        }
+        List.of("re-gone", "re-again").forEach(from::delete);
+        from.create("re-again", config);
+        from.seek("re-again", both.subList(0, 1));
+        to.create("re-own", config);
+        to.seek("re-own", both);
+
+        second.promote(first, "regrouped");
+
+        assertThat(offsets.get()).isEqualTo(Map.of("re-again", 1, "re-own", 2));
     }
 
     @Test

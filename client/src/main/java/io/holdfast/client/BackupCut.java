@@ -83,8 +83,13 @@ public record BackupCut(
      * A consumer group. It can name topics that the cut does not have.
      *
      * @param interest ids of the topics that it reads even without an offset
+     * @param isCopy whether it has offsets that a mirror has set, and neither other offsets nor members
      */
-    public record Offsets(ConsumerGroup group, List<Offset> committed, List<Long> interest) {}
+    public record Offsets(ConsumerGroup group, List<Offset> committed, List<Long> interest, boolean isCopy) {
+        public Offsets(ConsumerGroup group, List<Offset> committed, List<Long> interest) {
+            this(group, committed, interest, false);
+        }
+    }
 
     /** A committed offset. */
     public record Offset(long topicId, int partition, long offset, String metadata) {}

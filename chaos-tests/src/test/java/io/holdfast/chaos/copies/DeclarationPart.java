@@ -44,7 +44,14 @@ final class DeclarationPart implements Part {
             return;
         }
         String queue = step.pick(queues);
-        switch (step.below(16)) {
+        switch (step.below(17)) {
+            case 16 -> {
+                Exchange other = Exchange.of(
+                        step.pick(EXCHANGES).name(), step.pick(EXCHANGES).type());
+                step.say("declare again", other);
+                admin.deleteExchange(NAMESPACE, other.name(), false);
+                admin.declare(other);
+            }
             case 0 -> {
                 step.say("delete", queue);
                 admin.deleteQueue(NAMESPACE, queue, false, false);
@@ -83,7 +90,9 @@ final class DeclarationPart implements Part {
 
     private void declare(Step step) {
         ExchangeAdmin admin = step.client().exchanges();
-        EXCHANGES.forEach(admin::declare);
+        List<String> known =
+                admin.exchanges(NAMESPACE).stream().map(Exchange::name).toList();
+        EXCHANGES.stream().filter(one -> !known.contains(one.name())).forEach(admin::declare);
         QueueDeclaration queue = queues.contains(EXPIRING)
                 ? QueueDeclaration.of(step.unique("queue-"))
                         .withArguments(step.pick(List.<Map<String, Object>>of(

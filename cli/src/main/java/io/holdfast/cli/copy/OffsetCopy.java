@@ -9,13 +9,17 @@ import io.holdfast.client.BackupCut;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.TopicPartition;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Gives read-only topics the offsets that consumer groups have in their originals. For one pass. */
 final class OffsetCopy {
@@ -25,7 +29,7 @@ final class OffsetCopy {
     /** By the id of the original. */
     private final Map<Long, CopiedTopic> topics;
 
-    private final Supplier<Map<String, BackupCut.Offsets>> present;
+    private Supplier<Map<String, BackupCut.Offsets>> present;
 
     OffsetCopy(HoldfastClient client, List<CopiedTopic> topics, CopyFailures failures, Consumer<String> notes) {
         this.client = client;
@@ -33,12 +37,27 @@ final class OffsetCopy {
         this.notes = notes;
         this.topics =
                 Maps.uniqueIndex(topics, topic -> topic.from().status().topic().id());
-        present = Suppliers.memoize(() ->
-                Maps.uniqueIndex(client.mirrors().offsets(), one -> one.group().name()));
+        present = ofTarget();
     }
 
-    /** @param isWhole whether to create the groups too that read none of the topics */
-    void run(List<BackupCut.Offsets> groups, boolean isWhole) {
+    private Supplier<Map<String, BackupCut.Offsets>> ofTarget() {
+        return Suppliers.memoize(() -> byName(client.mirrors().offsets()));
+    }
+
+    private static Map<String, BackupCut.Offsets> byName(List<BackupCut.Offsets> groups) {
+        return Maps.uniqueIndex(groups, one -> one.group().name());
+    }
+
+    /**
+     * @param outdated null to delete no group
+     * @param isWhole whether to create the groups too that read none of the topics
+     */
+    void run(List<BackupCut.Offsets> groups, @Nullable Outdated outdated, boolean isWhole) {
+        if (outdated != null
+                && outdated.delete(
+                        new Groups(), byName(groups), Maps.filterValues(present.get(), BackupCut.Offsets::isCopy))) {
+            present = ofTarget();
+        }
         groups.forEach(this::copy);
         if (isWhole) {
             Set<String> names = client.consumerGroups().list().stream()
@@ -97,6 +116,45 @@ final class OffsetCopy {
         if (!client.mirrors().copyOffsets(to.status(), group, offsets)) {
             notes.accept("consumer group " + group.name() + " has read " + to.name()
                     + " on the target, so it keeps its offsets there");
+        }
+    }
+
+    /** A group is outdated also if it has an offset that the source has deleted, because it would skip records there. */
+    private final class Groups implements Outdated.Kind<BackupCut.Offsets> {
+        /** By the id of the copy. */
+        private final Map<Long, CopiedTopic> copies = Maps.uniqueIndex(
+                topics.values(), topic -> topic.to().status().topic().id());
+
+        @Override
+        public String text(BackupCut.Offsets group) {
+            return "consumer group " + group.group().name();
+        }
+
+        @Override
+        public Collection<String> serves(BackupCut.Offsets group) {
+            return Stream.concat(group.committed().stream().map(BackupCut.Offset::topicId), group.interest().stream())
+                    .map(copies::get)
+                    .map(topic -> topic == null ? Outdated.OWN : topic.name())
+                    .toList();
+        }
+
+        @Override
+        public boolean isSame(BackupCut.Offsets original, BackupCut.Offsets copy) {
+            return original.group().config().equals(copy.group().config())
+                    && partitions(original, topics).containsAll(partitions(copy, copies));
+        }
+
+        private static Set<TopicPartition> partitions(BackupCut.Offsets group, Map<Long, CopiedTopic> byId) {
+            return group.committed().stream()
+                    .filter(one -> byId.containsKey(one.topicId()))
+                    .map(one -> TopicPartition.of(
+                            Objects.requireNonNull(byId.get(one.topicId())).name(), one.partition()))
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public void delete(BackupCut.Offsets group) {
+            client.consumerGroups().delete(group.group().name());
         }
     }
 }

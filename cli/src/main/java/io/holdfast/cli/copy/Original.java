@@ -44,6 +44,11 @@ public interface Original {
 
     List<BackupCut.Offsets> offsets();
 
+    /** Whether a group or an offset that {@link #offsets} lacks is deleted. Kafka leaves out those of a broker that is down. */
+    default boolean listsAllGroups() {
+        return false;
+    }
+
     /** The partitions of a topic. Their relay state has the routes that were removed before this call. */
     List<MirroredTopic.Partition> partitions(MirroredTopic topic);
 }

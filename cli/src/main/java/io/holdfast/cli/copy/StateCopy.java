@@ -76,6 +76,7 @@ public final class StateCopy {
 
     private List<Parallel.Task> steps(Part part) {
         SessionCopy sessions = new SessionCopy(client, original, topics, scope == Scope.STANDBY);
+        Outdated outdated = new Outdated(client, topics, scope, failures, notes);
         return switch (part) {
             case GAPS -> once(part, this::copyGaps);
             case FORMER_SUBJECTS -> forEachTopic(part, this::copyFormerSubjects);
@@ -86,12 +87,15 @@ public final class StateCopy {
             case QUEUE_GROUPS -> forEachTopic(part, topic -> new QueueCopy(client, topic).run(failures));
             case SNAPSHOTS -> once(part, () -> new SnapshotCopy(client, original, failures).run(topics));
             case DECLARATIONS ->
-                once(part, () -> new DeclarationCopy(client, topics, failures, notes).run(original, scope));
+                once(part, () -> new DeclarationCopy(client, topics, failures, outdated).run(original, scope));
             case OFFSETS ->
                 once(
                         part,
                         () -> new OffsetCopy(client, topics, failures, notes)
-                                .run(original.offsets(), scope != Scope.TOPICS));
+                                .run(
+                                        original.offsets(),
+                                        original.listsAllGroups() ? outdated : null,
+                                        scope != Scope.TOPICS));
             case UNRELAYED -> forEachTopic(part, this::copyUnrelayed);
         };
     }

@@ -23,7 +23,7 @@ public record Declarations(
         Map<Name, QueueDeclaration> queues,
         Set<Binding> bindings) {
     /** Each namespace has them from the start. */
-    static final Set<String> STANDARD_EXCHANGES =
+    public static final Set<String> STANDARD_EXCHANGES =
             Set.of("amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match");
 
     /** Identifies an exchange among exchanges, or a queue among queues. */

@@ -159,6 +159,11 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
     }
 
     @Override
+    public boolean listsAllGroups() {
+        return source.client() != null;
+    }
+
+    @Override
     public List<MirroredTopic.Partition> partitions(MirroredTopic topic) {
         MirroredTopic now = cluster().mirrors().describe(topic.name());
         if (!now.identity().equals(topic.identity())

@@ -82,6 +82,7 @@ public final class BackupCutMessages {
                         .map(one -> new BackupCut.Offset(
                                 one.getTopicId(), one.getPartition(), one.getOffset(), one.getMetadata()))
                         .toList(),
-                cut.getInterestTopicIdsList());
+                cut.getInterestTopicIdsList(),
+                cut.getIsCopy());
     }
 }

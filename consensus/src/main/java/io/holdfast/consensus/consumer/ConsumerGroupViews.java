@@ -213,7 +213,11 @@ public final class ConsumerGroupViews {
             }
         }
         interest.addAll(state.interest());
-        return cut.addAllInterestTopicIds(interest).build();
+        return cut.addAllInterestTopicIds(interest)
+                .setIsCopy(cut.getOffsetsCount() > 0
+                        && cut.getGroup().getMembers() == 0
+                        && state.partitions().stream().noneMatch(Ownership::hasOwnOffset))
+                .build();
     }
 
     private static ConsumerGroup api(ConsumerGroupState state) {

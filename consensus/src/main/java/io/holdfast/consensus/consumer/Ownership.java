@@ -182,6 +182,11 @@ final class Ownership {
                         && committed != mirrored.getOffset());
     }
 
+    /** Whether it has an offset that no mirror has set. */
+    boolean hasOwnOffset() {
+        return hasStaged() || (committed != null && (mirrored == null || committed != mirrored.getOffset()));
+    }
+
     void forgetOffset() {
         staged.clear();
         set(null, "", NO_LEADER_EPOCH);
