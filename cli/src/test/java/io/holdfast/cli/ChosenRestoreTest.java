@@ -11,6 +11,8 @@ import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.Exchange;
+import io.holdfast.client.ExchangeMessage;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Message;
 import io.holdfast.client.MirroredTopic;
@@ -138,7 +140,7 @@ class ChosenRestoreTest {
 
         restoreThisTime();
 
-        assertQueuesGet(List.of("a", "b", "c", "a", "b", "c"), List.of("a", "a", "b", "c"));
+        assertQueuesGet(List.of("a", "b", "c"), List.of("a", "b", "c"));
     }
 
     @Test
@@ -149,7 +151,7 @@ class ChosenRestoreTest {
 
         restoreThisTime();
 
-        assertQueuesGet(List.of("a", "b", "c", "c"), List.of("a", "b", "c"));
+        assertQueuesGet(List.of("a", "b", "c"), List.of("a", "b", "c"));
     }
 
     @Test
@@ -159,7 +161,7 @@ class ChosenRestoreTest {
 
         restoreThisTime();
 
-        assertQueuesGet(List.of("a", "b", "c", "a", "b", "c"), List.of("a", "a", "b", "c"));
+        assertQueuesGet(List.of("a", "b", "c"), List.of("a", "b", "c"));
     }
 
     private void restoreThisTime() {
@@ -187,7 +189,7 @@ class ChosenRestoreTest {
 
         restoreFromNextBackup(at);
 
-        assertQueuesGet(List.of("a", "b", "b"), List.of("a", "b"));
+        assertQueuesGet(List.of("a", "b"), List.of("a", "b"));
     }
 
     @Test
@@ -209,6 +211,65 @@ class ChosenRestoreTest {
         restoreFromNextBackup(at);
 
         assertQueuesGet(List.of("a"), List.of("a", "listed", "former"));
+    }
+
+    @Test
+    void shouldKeepTheMessagesOfAQueueThatTheRelayDoesNotSendAgain() {
+        bindQueues();
+        client.exchanges().unbind(Binding.toQueue("amq.topic", "narrow", "tick.#"));
+        client.topics().update("ticks", config -> config.subjects("tick.>", "brief"));
+        backup("create");
+        Binding brief = Binding.toQueue("amq.topic", "wide", "brief");
+        client.exchanges().bind(brief);
+        client.exchanges().publish(ExchangeMessage.of("amq.topic", "brief", "by a brief binding"));
+        client.exchanges().unbind(brief);
+        client.exchanges().publish(ExchangeMessage.of("", "wide", "direct"));
+        for (int i = 0; i < 2; i++) {
+            client.exchanges().publish(ExchangeMessage.of("amq.topic", "tick.a", "same"));
+        }
+        send(ProducerRecord.of("ticks", new byte[] {1}, "keyed".getBytes(UTF_8))
+                .withSubject("tick.b")
+                .withMessageId("id")
+                .withReplyTo("back")
+                .withTimeToLive(Duration.ofDays(1)));
+        awaitRelay();
+        Instant at = moment();
+        List<String> once = List.of("by a brief binding", "direct", "same", "same", "keyed");
+
+        restoreFromNextBackup(at);
+
+        awaitRelay();
+        assertThat(values("wide")).isEqualTo(once);
+        assertThat(client.exchanges().queue("/", "wide").counts().ready()).isEqualTo(once.size());
+        clear();
+        backup("restore", "--at=" + at, "--topic=wide");
+        assertThat(values("wide")).isEqualTo(once);
+    }
+
+    @Test
+    void shouldRestoreTheBindingsThatWereAddedBeforeATime() {
+        bindQueues();
+        backup("create");
+        client.exchanges().declare(Exchange.of("between", Exchange.Type.FANOUT));
+        client.exchanges().declare(QueueDeclaration.of("newer"));
+        List<Binding> added = List.of(
+                Binding.toExchange("amq.topic", "between", "tick.#"),
+                Binding.toQueue("between", "newer", ""),
+                Binding.toQueue("amq.direct", "wide", "key"));
+        added.forEach(client.exchanges()::bind);
+        send(record("ticks", "a").withSubject("tick.a"));
+        awaitRelay();
+        Instant at = moment();
+        backup("create");
+        clear();
+        client.exchanges().deleteExchange("/", "between", false);
+
+        assertThat(backup("restore", "--at=" + at).err()).contains("exchange amq.direct to queue wide");
+
+        assertThat(client.exchanges().bindings("/")).containsAll(added);
+        awaitRelay();
+        assertThat(values("newer")).containsExactly("a");
+        client.exchanges().deleteExchange("/", "between", false);
     }
 
     @Test

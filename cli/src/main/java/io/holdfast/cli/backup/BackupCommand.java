@@ -276,7 +276,7 @@ public final class BackupCommand extends CommandGroup {
             }
             noteIfBehind(whole.records());
             SchemaRestore schemas = SchemaRestore.of(client, whole.with(only, replicas), withoutSchemas);
-            RestoreChoice choice = schemas.choice();
+            RestoreChoice choice = at == null ? schemas.choice() : RelayedCopies.leaveOut(backups, schemas.choice());
             List<String> inTheWay = RestorePlan.inTheWay(client, choice);
             if (!inTheWay.isEmpty() && !resume) {
                 throw new ConfigException("the cluster already has " + String.join(", ", inTheWay)

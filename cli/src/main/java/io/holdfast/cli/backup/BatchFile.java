@@ -1,5 +1,7 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import io.holdfast.record.InvalidBatchException;
 import io.holdfast.record.RecordBatch;
 import java.io.BufferedInputStream;
@@ -18,6 +20,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -70,6 +73,16 @@ record BatchFile(BackupStore store, String name, long first, long end) {
             if (stop - begin == records) {
                 return this;
             }
+            return keeping(begin, stop, offset -> true);
+        }
+
+        Frame without(RangeSet<Long> offsets) throws IOException {
+            return offsets.intersects(Range.closedOpen(firstOffset, end()))
+                    ? keeping(firstOffset, end(), offset -> !offsets.contains(offset))
+                    : this;
+        }
+
+        private Frame keeping(long begin, long stop, LongPredicate isKept) throws IOException {
             if (isGap()) {
                 return gap(begin, stop);
             }
@@ -78,7 +91,7 @@ record BatchFile(BackupStore store, String name, long first, long end) {
                         .keeping(
                                 (int) (begin - firstOffset),
                                 (int) (stop - firstOffset),
-                                delta -> true,
+                                delta -> isKept.test(firstOffset + delta),
                                 RecordBatch.PLAIN_BYTES_MAX);
                 return part == null ? gap(begin, stop) : new Frame(begin, (int) (stop - begin), appendMs, part);
             } catch (InvalidBatchException e) {

@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.RangeSet;
 import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.cli.backup.RestoreChoice.Source;
 import io.holdfast.cli.backup.Snapshot.Range;
@@ -32,7 +33,11 @@ final class PartitionBatches implements Closeable {
                 long end = Math.min(until, range.end());
                 if (start < end) {
                     cursors.add(new Cursor(
-                            new BackupReader(folder, topic, partition, start), source.isLeftOut(), start, end));
+                            new BackupReader(folder, topic, partition, start),
+                            source.isLeftOut(),
+                            source.relayed().apply(partition),
+                            start,
+                            end));
                 }
                 sharedEnd = Math.max(from, range.sharedEnd()); // a later backup has the transactions that were open
             }
@@ -65,11 +70,13 @@ final class PartitionBatches implements Closeable {
     private static final class Cursor {
         private final BackupReader reader;
         private final Predicate<Frame> isLeftOut;
+        private final RangeSet<Long> relayed;
         private final long start;
         private final long end;
         private @Nullable Frame head = Frame.gap(0, 0);
 
-        Cursor(BackupReader reader, Predicate<Frame> isLeftOut, long start, long end) {
+        Cursor(BackupReader reader, Predicate<Frame> isLeftOut, RangeSet<Long> relayed, long start, long end) {
+            this.relayed = relayed;
             this.isLeftOut = isLeftOut;
             this.reader = reader;
             this.start = start;
@@ -82,7 +89,7 @@ final class PartitionBatches implements Closeable {
             long from = Math.max(start, offset);
             while (head != null && Math.max(from, head.firstOffset()) < end) {
                 if (head.end() > from) {
-                    head = head.between(from, end);
+                    head = head.between(from, end).without(relayed);
                     if (!head.isGap() && !isLeftOut.test(head)) {
                         return head;
                     }

@@ -18,7 +18,6 @@ import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.declare.Declarations.Name;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
-import io.holdfast.client.Exchange;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.node.config.ConfigException;
@@ -106,7 +105,7 @@ final class PointInTime {
                 Stream.concat(
                         earlier.topics().stream().map(Source::new),
                         later.topics().stream()
-                                .map(topic -> new Source(topic, isLeftOut, scheduled.get(topic.topicId())))));
+                                .map(topic -> Source.later(topic, isLeftOut, scheduled.get(topic.topicId())))));
     }
 
     /** Stands for the earlier backup if there is none. */
@@ -299,27 +298,54 @@ final class PointInTime {
         return entries == null ? Map.of() : Maps.filterKeys(entries, key -> topics.containsKey(key.split("/", 2)[0]));
     }
 
-    /** Those of the earlier backup, and the queues of new topics with their bindings and exchanges. */
+    /**
+     * Those of the earlier backup, the queues of new topics, and the later exchanges and bindings. No backup tells when a binding was added,
+     * and a queue that lacked it would miss messages.
+     */
     private Declarations declarations(List<QueueGroupPart> newGroups) {
         Declarations all = ChosenDeclarations.savedIn(earlier);
         Declarations after = ChosenDeclarations.savedIn(later);
-        Set<Name> queues = newGroups.stream()
-                .map(QueueGroupPart::queue)
-                .filter(Objects::nonNull)
-                .map(queue -> new Name(queue.namespace(), queue.name()))
-                .collect(Collectors.toSet());
+        Set<Name> queues = queuesOf(newGroups.stream());
         Predicate<Binding> isNew = binding ->
                 binding.destinationType() == DestinationType.QUEUE && queues.contains(Name.destination(binding));
         all.queues().keySet().removeAll(queues);
         all.bindings().removeIf(isNew);
         Maps.filterKeys(after.queues(), queues::contains).values().forEach(all::add);
-        for (Binding binding : after.bindings().stream().filter(isNew).toList()) {
-            all.add(binding);
-            Exchange source = after.exchanges().get(Name.source(binding));
-            if (source != null) { // or it is a standard exchange
-                all.exchanges().putIfAbsent(Name.of(source), source);
+        after.exchanges().forEach((name, exchange) -> {
+            if (!all.exchanges().containsKey(name)) {
+                all.add(exchange);
+            }
+        });
+        Set<Name> lasting = lastingQueues();
+        for (Binding binding : after.bindings()) {
+            boolean isAdded = !all.bindings().contains(binding)
+                    && (binding.destinationType() != DestinationType.QUEUE
+                            || lasting.contains(Name.destination(binding)));
+            if (isAdded) {
+                Output.error("the restore has the binding of " + Declarations.text(binding)
+                        + ", although it can be newer than the time");
+            }
+            if (isAdded || isNew.test(binding)) {
+                all.add(binding);
             }
         }
         return all;
+    }
+
+    /** The queues that both backups have, on the same topic. */
+    private Set<Name> lastingQueues() {
+        Set<String> topics = later.topics().stream()
+                .filter(topic -> kept.containsKey(topic.name())
+                        && Objects.requireNonNull(kept.get(topic.name())).topicId() == topic.topicId())
+                .map(TopicPart::name)
+                .collect(Collectors.toSet());
+        return queuesOf(earlier.queueGroups().stream().filter(group -> topics.contains(group.topic())));
+    }
+
+    private static Set<Name> queuesOf(Stream<QueueGroupPart> groups) {
+        return groups.map(QueueGroupPart::queue)
+                .filter(Objects::nonNull)
+                .map(queue -> new Name(queue.namespace(), queue.name()))
+                .collect(Collectors.toSet());
     }
 }

@@ -8,18 +8,11 @@ import io.holdfast.cli.backup.CutPart.Unrelayed;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.declare.Declarations;
-import io.holdfast.cli.declare.Declarations.Name;
-import io.holdfast.client.Binding;
-import io.holdfast.client.Binding.DestinationType;
-import io.holdfast.client.Exchange;
-import io.holdfast.client.MirrorAdmin;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.relay.RelayCuts;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.RelayCut;
 import io.holdfast.internal.v1.RelayRow;
-import io.holdfast.internal.v1.RemovedRoute;
-import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.RecordBatch;
 import java.io.IOException;
 import java.time.Instant;
@@ -32,7 +25,7 @@ import java.util.Set;
 
 /**
  * Finds the records that may have waited for bound queues at a time. No backup tells when a record between two backups has reached a queue,
- * so all of them are relayed. For one thread.
+ * so all of them are relayed. {@link RelayedCopies} prevents duplicates. For one thread.
  */
 final class RelayAtTime {
     private final Snapshot earlier;
@@ -65,9 +58,7 @@ final class RelayAtTime {
         Map<Long, TopicPart> ofEarlier = Maps.uniqueIndex(earlier.topics(), TopicPart::topicId);
         Map<Long, TopicPart> ofLater = Maps.uniqueIndex(later.topics(), TopicPart::topicId);
         CutPart after = CutPart.in(later);
-        Declarations declared = ChosenDeclarations.savedIn(later);
-        List<RemovedRoute> routes = laterRoutes(declared, restored);
-        boolean hasBindings = Sets.union(declared.bindings(), restored.bindings()).stream()
+        boolean hasBindings = restored.bindings().stream()
                 .anyMatch(binding -> binding.source().equals(Namespace.SUBJECTS));
         List<Unrelayed> unrelayed = new ArrayList<>();
         Map<String, Map<String, Long>> formerSubjects = new HashMap<>(before.formerSubjects());
@@ -91,7 +82,6 @@ final class RelayAtTime {
                 RelayCut joined = RelayCuts.join(
                         state(before.unrelayedIn(topic.name(), p)),
                         state(after.unrelayedIn(laterName, p)),
-                        routes,
                         isRelayed ? firstNew : range.end(),
                         range.end());
                 List<Long> ranges = joined.getRow().getBoundsList();
@@ -104,34 +94,11 @@ final class RelayAtTime {
         return before.with(unrelayed, formerSubjects);
     }
 
-    /** The restore leaves out the bindings that old queues have got since the earlier backup, but records can have waited for them. */
-    private static List<RemovedRoute> laterRoutes(Declarations declared, Declarations restored) throws IOException {
-        List<RemovedRoute> routes = new ArrayList<>();
-        for (Binding binding : Sets.difference(declared.bindings(), restored.bindings())) {
-            if (binding.namespace().equals(DeclaredNames.ROOT)
-                    && (binding.destinationType() != DestinationType.QUEUE
-                            || restored.queues().containsKey(Name.destination(binding)))) {
-                RemovedRoute.Builder route = RemovedRoute.newBuilder();
-                route.getBindingBuilder().mergeFrom(MirrorAdmin.definition(binding));
-                routes.add(route.build());
-            }
-        }
-        for (Exchange exchange : declared.exchanges().values()) {
-            if (exchange.namespace().equals(DeclaredNames.ROOT)
-                    && !restored.exchanges().containsKey(Name.of(exchange))) {
-                RemovedRoute.Builder route = RemovedRoute.newBuilder();
-                route.getExchangeBuilder().mergeFrom(MirrorAdmin.definition(exchange));
-                routes.add(route.build());
-            }
-        }
-        return routes;
-    }
-
     private static Set<String> subjects(TopicPart topic) {
         return Set.copyOf(SavedTopic.settings(topic).subjects());
     }
 
-    private static RelayCut state(Unrelayed saved) throws IOException {
+    static RelayCut state(Unrelayed saved) throws IOException {
         try {
             return saved.relayState().length > 0
                     ? RelayCut.parseFrom(saved.relayState())

@@ -1,14 +1,19 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Maps;
+import com.google.common.collect.RangeSet;
 import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.client.ScheduledRecord;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.node.config.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,10 +40,30 @@ record RestoreChoice(
      * The records of a topic in one backup.
      *
      * @param scheduled those to restore besides the schedule of {@link RestoreChoice#records}
+     * @param isLater whether the backup is newer than the positions of the groups
+     * @param relayed by partition, the offsets that are left out because the relay sends their messages again
      */
-    record Source(TopicPart topic, Predicate<Frame> isLeftOut, List<ScheduledRecord> scheduled) {
+    record Source(
+            TopicPart topic,
+            Predicate<Frame> isLeftOut,
+            List<ScheduledRecord> scheduled,
+            boolean isLater,
+            IntFunction<RangeSet<Long>> relayed) {
         Source(TopicPart topic) {
-            this(topic, frame -> false, List.of());
+            this(topic, frame -> false, List.of(), false, partition -> ImmutableRangeSet.of());
+        }
+
+        static Source later(TopicPart topic, Predicate<Frame> isLeftOut, List<ScheduledRecord> scheduled) {
+            return new Source(topic, isLeftOut, scheduled, true, partition -> ImmutableRangeSet.of());
+        }
+
+        private Source without(Map<TopicPartition, RangeSet<Long>> offsets) {
+            return new Source(
+                    topic,
+                    isLeftOut,
+                    scheduled,
+                    isLater,
+                    partition -> offsets.getOrDefault(topic.partition(partition), ImmutableRangeSet.of()));
         }
     }
 
@@ -80,6 +105,30 @@ record RestoreChoice(
         Map<String, String> names = new LinkedHashMap<>(topics);
         names.remove(topic);
         return new RestoreChoice(records, positions, sources, names, isWhole, replicas);
+    }
+
+    /** See {@link RelayedCopies}. */
+    RestoreChoice without(Map<TopicPartition, RangeSet<Long>> relayed) {
+        Map<Long, List<Source>> rest = Maps.transformValues(
+                sources, all -> all.stream().map(one -> one.without(relayed)).toList());
+        return new RestoreChoice(records, positions, rest, topics, isWhole, replicas);
+    }
+
+    RangeSet<Long> relayed(TopicPart topic, int partition) {
+        return sourcesOf(topic).stream()
+                .findFirst()
+                .map(source -> source.relayed.apply(partition))
+                .orElse(ImmutableRangeSet.of());
+    }
+
+    /** The first offset that only the backup after the time has. */
+    long firstOfLater(TopicPart topic, int partition) {
+        return sourcesOf(topic).stream()
+                .filter(source ->
+                        !source.isLater && partition < source.topic.partitions().size())
+                .mapToLong(source -> source.topic.partitions().get(partition).end())
+                .findFirst()
+                .orElse(topic.partitions().get(partition).start());
     }
 
     List<TopicPart> parts() {

@@ -1,8 +1,11 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.Streams;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.declare.ConfigText;
 import io.holdfast.cli.declare.Declarations;
@@ -11,16 +14,20 @@ import io.holdfast.client.DeclaredQueue;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.QueueGroupConfig;
+import io.holdfast.internal.v1.QueueRestore;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The queue groups of a backup, as the source of a mirror would describe them. */
 final class SavedGroups {
+    private static final int RANGES_PER_PART = 1_000;
+
     private final RestoreChoice choice;
     private final CutPart cut;
     private final Declarations declarations;
@@ -100,7 +107,22 @@ final class SavedGroups {
         return new BackupCut.QueuePosition(
                 topic.within(partition, isKnown ? group.floors().get(partition) : 0),
                 isKnown && states != null ? states.get(partition) : new byte[0],
-                rest == null ? List.of() : rest.settled(),
+                Stream.concat(
+                                rest == null ? Stream.empty() : rest.settled().stream(),
+                                settling(choice.relayed(topic.part(), partition)))
+                        .toList(),
                 rest == null || !choice.isWhole() ? List.of() : rest.deadLetters());
+    }
+
+    /** Otherwise the offsets would count for the length of a queue, although they have no records. */
+    private static Stream<byte[]> settling(RangeSet<Long> offsets) {
+        return Streams.stream(Iterables.partition(offsets.asRanges(), RANGES_PER_PART))
+                .map(ranges -> {
+                    QueueRestore.Builder part = QueueRestore.newBuilder();
+                    ranges.forEach(one -> part.addSettledBuilder()
+                            .setFrom(one.lowerEndpoint())
+                            .setTo(one.upperEndpoint()));
+                    return part.build().toByteArray();
+                });
     }
 }

@@ -67,26 +67,24 @@ public final class RelayCuts {
     /**
      * The records that may have waited at a time between two cuts of a partition. Each queue continues where it was in the earlier cut.
      *
-     * @param routes that the records need besides those of the cuts and of the restored metadata
      * @param from the records from this offset on count as waiting, unless the later cut tells that they never did
      * @param end of the partition at that time
      */
-    public static RelayCut join(RelayCut earlier, RelayCut later, List<RemovedRoute> routes, long from, long end) {
+    public static RelayCut join(RelayCut earlier, RelayCut later, long from, long end) {
         List<RelayRange> older = RelayRange.of(earlier.getRow());
         List<RelayRange> newer = RelayRange.of(later.getRow());
         long olderEnd = older.isEmpty() ? 0 : older.get(older.size() - 1).until();
         RelayRange relayed =
                 new RelayRange(from, newer.isEmpty() ? end : newer.get(0).from(), RelayTerms.getDefaultInstance());
-        int newerRoutes = routes.size() + later.getRow().getRestoredRoutesCount();
+        int newerRoutes = later.getRow().getRestoredRoutesCount();
         List<RelayRange> ranges = new ArrayList<>();
         older.forEach(range -> ranges.add(withMoreRoutes(range, newerRoutes)));
         ranges.add(withMoreRoutes(relayed.within(olderEnd, end), newerRoutes));
-        newer.forEach(range -> ranges.add(withMoreRoutes(range.within(olderEnd, end), routes.size())));
+        newer.forEach(range -> ranges.add(range.within(olderEnd, end)));
         ranges.removeIf(range -> range.from() >= range.until());
         return earlier.toBuilder()
                 .setRow(RelayRange.toRow(ranges)
                         .setProgress(earlier.getRow().getProgress())
-                        .addAllRestoredRoutes(routes)
                         .addAllRestoredRoutes(later.getRow().getRestoredRoutesList())
                         .addAllRestoredRoutes(earlier.getRow().getRestoredRoutesList()))
                 .build();

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Records that wait for bound queues on the same terms: from an offset to before another one. */
 public record RelayRange(long from, long until, RelayTerms terms) {
-    static List<RelayRange> of(RelayRow row) {
+    public static List<RelayRange> of(RelayRow row) {
         List<RelayRange> ranges = new ArrayList<>();
         RelayTerms terms = RelayTerms.getDefaultInstance();
         for (int i = 0; i + 1 < row.getBoundsCount(); i += 2) {

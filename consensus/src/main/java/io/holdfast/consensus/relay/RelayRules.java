@@ -76,7 +76,7 @@ public final class RelayRules {
     }
 
     /** The subject with which a waiting record is routed; null to leave it out. The permission to write to a topic opens no other subjects. */
-    static @Nullable Subject subject(MetadataImage image, TopicRow topic, RelayTerms terms, LogRecord record) {
+    public static @Nullable Subject subject(MetadataImage image, TopicRow topic, RelayTerms terms, LogRecord record) {
         if (!terms.getIsChecked()) {
             return uncheckedSubject(image, topic, record);
         }

@@ -1,6 +1,7 @@
 package io.holdfast.consensus.topology;
 
 import io.holdfast.internal.v1.NamespaceRow;
+import io.holdfast.internal.v1.RemovedRoute;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.Exchange;
@@ -155,6 +156,23 @@ public final class Namespace {
         draft.bytes = bytes;
         draft.argumentValues = argumentValues;
         return draft;
+    }
+
+    /**
+     * Of the exchanges with one name, the oldest stays, which is the one that waiting records have met.
+     *
+     * @param removed the newest first
+     */
+    public Namespace with(List<RemovedRoute> removed) {
+        Draft draft = change();
+        for (RemovedRoute route : removed) {
+            if (route.hasBinding()) {
+                draft.add(route.getBinding());
+            } else {
+                draft.add(route.getExchange());
+            }
+        }
+        return draft.build();
     }
 
     /** The next version of a namespace. A row that it adds replaces an existing one, but then counts twice for the sizes. One thread. */

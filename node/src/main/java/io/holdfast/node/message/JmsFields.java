@@ -37,7 +37,7 @@ public final class JmsFields {
     }
 
     /** False for a message without a delivery mode, such as one of NATS or MQTT. */
-    public static boolean isMarkedPersistent(BrokerMessage message) {
+    static boolean isMarkedPersistent(BrokerMessage message) {
         return "2".equals(message.properties().text(MessageProperty.DELIVERY_MODE));
     }
 

@@ -116,6 +116,11 @@ public record QueueSettings(
         return ActiveMqQueues.isSubscription(declaration);
     }
 
+    /** Whether such a queue should make the publisher of the message wait instead. */
+    public static boolean isKeptForSubscriber(BrokerMessage message) {
+        return JmsFields.isMarkedPersistent(message);
+    }
+
     /** Whether a temporary queue drops this dead letter although it has a dead-letter exchange. */
     public static boolean dropsDeadLetter(
             QueueDeclaration declaration, BrokerMessage message, DeadLetterRoute.Cause cause) {

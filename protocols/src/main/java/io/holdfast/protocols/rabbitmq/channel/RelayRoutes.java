@@ -43,17 +43,8 @@ final class RelayRoutes {
                 : past.getUnchecked(new Past(image.namespaces().root(), removed));
     }
 
-    /** Of the exchanges with one name, the oldest stays, which is the one that the records have met. */
     private SubjectRoutes restore(Past key) {
-        Namespace.Draft root = key.root.change();
-        for (RemovedRoute route : key.removed) {
-            if (route.hasBinding()) {
-                root.add(route.getBinding());
-            } else {
-                root.add(route.getExchange());
-            }
-        }
-        return present.in(root.build());
+        return present.in(key.root.with(key.removed));
     }
 
     void forgetUnused() {

@@ -6,14 +6,11 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperty;
-import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.FallbackTopic;
 import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
 import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
 import io.holdfast.record.DeclaredNames;
-import io.holdfast.record.HeaderNames;
-import io.holdfast.record.LogRecord;
 import io.holdfast.record.WallClock;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.RoutingKeySubjects;
@@ -90,14 +87,5 @@ final class SubjectCopies {
                 .setSubject(subject.toString())
                 .build();
         return new MessageCopy.Logged(topic, subject, RecordConversion.toLog(record, nowMs), record, null);
-    }
-
-    /** Whether a record is such a copy of a delayed message. The queues have copies of their own. */
-    static boolean wasDelayed(LogRecord record) {
-        return has(record, HeaderNames.DELIVER_AT_MS) && has(record, MessageRecords.EXCHANGE);
-    }
-
-    private static boolean has(LogRecord record, String header) {
-        return record.headers().stream().anyMatch(one -> one.name().equals(header));
     }
 }

@@ -1,27 +1,18 @@
 package io.holdfast.protocols.rabbitmq.channel;
 
-import com.google.common.base.Utf8;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.message.BrokerMessage;
 import io.holdfast.node.message.MessageProperty;
-import io.holdfast.node.message.MessageRecords;
-import io.holdfast.node.message.TypedValues;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.BoundQueues;
 import io.holdfast.protocols.rabbitmq.exchange.route.MessageRoute;
-import io.holdfast.protocols.rabbitmq.exchange.route.RoutingKeys;
+import io.holdfast.protocols.rabbitmq.exchange.route.SubjectMessages;
 import io.holdfast.record.DeclaredNames;
-import io.holdfast.record.HeaderNames;
-import io.holdfast.subject.RoutingKeySubjects;
-import io.holdfast.subject.Subject;
-import io.holdfast.v1.TypedValue;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Routes the messages of subjects through {@code amq.topic}, and makes the copies for its AMQP queues. Any thread. */
@@ -98,48 +89,20 @@ final class SubjectRoutes {
     @Nullable
     Match route(LiveMessage live) {
         if (!hasBindings()
-                || live.subject().isInbox()
-                || (live.origin() == LiveMessage.Origin.LOG && SubjectCopies.wasDelayed(live.record()))) {
+                || !SubjectMessages.isRouted(live.subject(), live.record(), live.origin() == LiveMessage.Origin.LOG)) {
             return null;
         }
 
         BrokerMessage message = live.record().headers().isEmpty() ? null : message(live);
-        MessageRoute route = route(live.subject(), message == null ? BrokerMessage.EMPTY : message);
+        MessageRoute route = copies.route(
+                DeclaredNames.ROOT,
+                ExchangeAccess.SUBJECTS,
+                SubjectMessages.keys(live.subject()),
+                message == null ? BrokerMessage.EMPTY : message);
         return route.queues().isEmpty() && route.delayed().isEmpty() ? null : new Match(live, route, message);
     }
 
-    /** A binding can name the subject with or without its codes. */
-    private MessageRoute route(Subject subject, BrokerMessage message) {
-        String coded = subject.toString();
-        String key = RoutingKeySubjects.key(subject);
-        return copies.route(
-                DeclaredNames.ROOT,
-                ExchangeAccess.SUBJECTS,
-                key.equals(coded) ? List.of(key) : List.of(key, coded),
-                message);
-    }
-
-    /** A key that is too long for AMQP is cut, and a header has the whole subject. */
     private static BrokerMessage message(LiveMessage live) {
-        String whole = RoutingKeySubjects.key(live.subject());
-        String key = whole;
-        while (!isShort(key)) {
-            key = key.substring(0, key.offsetByCodePoints(key.length(), -1));
-        }
-        BrokerMessage message = MessageRecords.toMessage(RecordConversion.toApi(live.record()), key)
-                .withAddress(ExchangeAccess.SUBJECTS, key);
-        if (key.length() < whole.length()) {
-            Map<String, TypedValue> headers = new LinkedHashMap<>(message.headers());
-            headers.put(HeaderNames.SUBJECT, TypedValues.of(live.subject().toString()));
-            message = message.withHeaders(headers);
-        }
-        Subject replyTo = live.replyTo();
-        return replyTo == null || !isShort(replyTo.toString())
-                ? message
-                : message.withProperties(message.properties().with(MessageProperty.REPLY_TO, replyTo.toString()));
-    }
-
-    private static boolean isShort(String text) {
-        return Utf8.encodedLength(text) <= RoutingKeys.KEY_BYTES_MAX;
+        return SubjectMessages.of(live.subject(), live.replyTo(), RecordConversion.toApi(live.record()));
     }
 }

@@ -5,7 +5,7 @@ import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.config.TemporaryLimits;
 import io.holdfast.node.message.BrokerMessage;
-import io.holdfast.node.message.JmsFields;
+import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.node.subject.live.ReferenceCounts;
 import java.util.List;
@@ -61,7 +61,7 @@ final class QueueMemory {
 
     /** Whether a subscriber must not lose the message for a lack of memory. */
     boolean keepsForSubscriber(BrokerMessage message) {
-        return !limits.evictsPersistent() && JmsFields.isMarkedPersistent(message);
+        return !limits.evictsPersistent() && QueueSettings.isKeptForSubscriber(message);
     }
 
     /** Counts for one tenant, and for the node. */
